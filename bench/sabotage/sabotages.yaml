@@ -92,12 +92,12 @@
 # Waits and proofs
 - name: brief-agreement-counts-as-lasting
   first: [test/run/endings]
-  file: src/run/convergence-deadline.ts
+  file: src/run/recovery/agreement.ts
   from: 'ending.mustLast ||'
   to: '(ending.mustLast && hasLagged) ||'
 - name: monotonic-stores-get-the-clock-grace
   first: [test/run/late-timers]
-  file: src/run/late-timers.ts
+  file: src/run/recovery/grace.ts
   from: "expiry === 'wall-clock'"
   to: 'expiry !== undefined'
 - name: quorum-proof-drops-other-workloads

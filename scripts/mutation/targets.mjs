@@ -7,6 +7,10 @@ const targets = {
     mutate: ['src/verdict/{run,problems,record,claims,policy,thresholds,host-delay}.ts'],
     tests: ['verdict/evidence', 'verdict/exceptions', 'verdict/thresholds', 'verdict/verdict', 'verdict/false-alarm'],
   },
+  recovery: {
+    mutate: ['src/run/recovery/*.ts', 'src/base/recovery-checks.ts', 'src/check-runner/stopped.ts'],
+    tests: ['run/endings', 'run/final-reads', 'run/waiting.slow', 'run/recovery.slow', 'run/late-timers.slow'],
+  },
   'exit-code': {
     mutate: ['src/verdict/{suite,verdict}.ts', 'src/journal/{decision,standing,dead-clusters}.ts'],
     tests: ['verdict/standing', 'verdict/exit-code'],

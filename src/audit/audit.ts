@@ -55,6 +55,8 @@ export interface AuditOptions extends Pick<EpisodesOptions, 'onGivenUp'> {
   readonly signal: AbortSignal;
   /** See `Ending`. */
   readonly noNewRuns: AbortSignal;
+  /** See `EndingOptions`. */
+  readonly bail?: AbortSignal;
   /** Whether the survey of the store began in time, so that an episode follows it in any case. @default false */
   readonly owesEpisode?: boolean;
   readonly leftMs: () => number;
@@ -178,7 +180,7 @@ export class Audit implements EpisodeSource {
     const { ending } = this;
     this.options = options;
     if (this.share.crashStates?.isAlone) {
-      await replayBaseline(this.subject, this.survey, { ...options, discard: noNewRuns });
+      await replayBaseline(this.subject, this.survey, { ...options, stops: { wrapUp: noNewRuns } });
       return void (await this.takeCrashTurn({ forMs: Infinity }));
     }
     const feedback = new Feedback(this.planner.trouble, this.survey, options.onNotice);
@@ -188,7 +190,7 @@ export class Audit implements EpisodeSource {
     );
     queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
     if (this.finished.size > 0) ending.noteResult();
-    using _ = ending.watch({ clock: systemClock(), noNewRuns, leftMs, overtimeMs, owesEpisode });
+    using _ = ending.watch({ clock: systemClock(), noNewRuns, leftMs, overtimeMs, owesEpisode, bail: options.bail });
     const onOutcome = (outcome: CaseOutcome, episode: PooledCase): void => {
       const planned = withPlan(episode.planned, outcome.plan);
       const path = outcome.directory && journal.pathOf(outcome.directory);
@@ -210,7 +212,7 @@ export class Audit implements EpisodeSource {
       queue.add(leads, { hasBreadth: this.planner.recipes.hasBreadth });
     };
     try {
-      await replayBaseline(this.subject, this.survey, { ...options, onOutcome, discard: ending.discard });
+      await replayBaseline(this.subject, this.survey, { ...options, onOutcome, stops: { discard: ending.discard } });
       await runEpisodes(this, { ...options, onOutcome, noNewRuns: ending.noNewRuns });
       // The episodes may have run out before its turn came.
       const owed = this.share.omitted?.includes('crash-states') ? null : this.crashStates?.next();

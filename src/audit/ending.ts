@@ -1,9 +1,8 @@
 /**
- * How an audit ends on time. At the end of its budget no run starts, and those under way heal and make their final reads. What has not
- * finished soon after is stopped, and counts only if it has found something.
+ * How an audit ends on time. At the end of its budget no run starts, and those under way heal and make their checks. These take as long as
+ * the store needs, so a store that does not recover makes the audit overrun. Only after `--bail` are they stopped.
  *
- * Without its first episode the audit would say nothing, so that one waits a few seconds for a fault to end. It is stopped only by the
- * pool, which stops every run `stopAfterMs` after the end of the whole budget.
+ * Without its first episode the audit would say nothing, so that one waits a few seconds for a fault to end.
  */
 import { type Clock, every, nanosPerMs } from '../base/time.ts';
 import type { PhaseName } from '../history/event.ts';
@@ -17,9 +16,11 @@ export interface EndingOptions {
   readonly overtimeMs: () => number;
   /** Whether an episode must start even if the time is up, because the survey has used it. */
   readonly owesEpisode: boolean;
+  /** Aborted when the audit has failed, and `--bail` asks for no more. @default never */
+  readonly bail?: AbortSignal | undefined;
 }
 
-/** Leaves a store its usual ten seconds to converge, and three to remove the clusters and write the reports. */
+/** The audit of a healthy store aims to end so long after its budget, which leaves the usual ten seconds to converge. */
 export const stopAfterMs = 12_000;
 /** A first episode gets this much more, so that it has enough operations for a result. */
 const firstEpisodeMs = 4_000;
@@ -90,7 +91,7 @@ export class Ending implements Stops {
 
   private look(): void {
     if (this.options === null) return;
-    const { clock, noNewRuns, leftMs, overtimeMs, owesEpisode } = this.options;
+    const { clock, noNewRuns, leftMs, overtimeMs, owesEpisode, bail } = this.options;
     if (noNewRuns.aborted) this.upAt ??= clock.now() - overtimeMs() * nanosPerMs;
     const overMs = this.upAt === null ? -leftMs() : this.msSince(this.upAt);
     // A store that recovers slowly, or has much to read back, must begin before the time is up.
@@ -101,6 +102,6 @@ export class Ending implements Stops {
     const isFirstDue = (this.hasFaultEnded && overMs >= firstEpisodeMs) || overtimeMs() >= lastWrapUpMs;
     if (this.hasResult ? isDue : isFirstDue) this.wrappingUp.abort();
     if (overtimeMs() >= lastWrapUpMs) this.noMoreRuns.abort();
-    if (this.hasResult && overMs >= stopAfterMs) this.discarding.abort();
+    if (bail?.aborted && overMs >= stopAfterMs) this.discarding.abort();
   }
 }

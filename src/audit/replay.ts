@@ -24,13 +24,13 @@ interface ReplayOptions extends TurnOptions {
   readonly journal: Journal;
   readonly leftMs: () => number;
   /** See `PooledCase`. */
-  readonly discard: AbortSignal;
+  readonly stops: Pick<PooledCase, 'wrapUp' | 'discard'>;
 }
 
 const budgetShare = 1 / 3;
 
 export async function replayBaseline(subject: Subject, survey: Survey, options: ReplayOptions): Promise<void> {
-  const { journal, discard } = options;
+  const { journal, stops } = options;
   const { name } = subject;
   using time = signalAfter(systemClock(), budgetShare * options.leftMs());
   const noNewRuns = AbortSignal.any([options.noNewRuns, time.signal]);
@@ -46,7 +46,7 @@ export async function replayBaseline(subject: Subject, survey: Survey, options: 
       sameHistoryAs: null,
       purpose,
       repeatsStarved: 'in-time',
-      discard,
+      ...stops,
     };
     plans.set(finding.run, owedPlan(replay, { kind: 'baseline', subject: finding.run }, journal));
   }

@@ -10,6 +10,7 @@ import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../check-catalogue/catalogue.ts';
 import type { Announce, Checker, CheckResult } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
+import { onlyBeforeEnd } from './stopped.ts';
 import { notesOnEnding } from '../checker/convergence/ending.ts';
 import { liveness } from '../checker/liveness.ts';
 import { type Availability, availabilityOf } from '../check-catalogue/measure/availability.ts';
@@ -75,7 +76,7 @@ export function* judgingHistory(
   const readings = [...otherReadings(history, task)];
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history), ...(task.required ?? [])])];
-  const checkers = names.map(name => checkerByName(name, task));
+  const checkers = names.map(name => onlyBeforeEnd(checkerByName(name, task), history));
   // Not looked up by name: a custom checker may be called `liveness` too, and then both run.
   if (phaseStart(history, 'liveness') !== null && !checkers.includes(liveness)) {
     names.splice(measures.length, 0, liveness.name);

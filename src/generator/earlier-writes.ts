@@ -35,10 +35,14 @@ async function findRejected(options: ProbeOptions, sample: readonly Invocation[]
   for (const earlier of sample) {
     const attempts = new Attempts(options);
     const task: Task = async client => ((await rewrite(client, options.fresh(), earlier)) ? 'ok' : 'failed');
-    await repeat(options, options.writeDeadlineMs, async () => {
-      for (const node of options.nodes) if (await attempts.make(node, task)) return true;
-      return false;
-    });
+    await repeat(
+      { ...options, unmet: 'no node accepted a write to an existing key' },
+      options.writeDeadlineMs,
+      async () => {
+        for (const node of options.nodes) if (await attempts.make(node, task)) return true;
+        return false;
+      },
+    );
     if (attempts.latest().every(({ result }) => result !== 'ok')) return attempts.latest();
   }
   return [];
@@ -63,7 +67,7 @@ async function findHung(options: ProbeOptions, nodes: readonly NodeName[]): Prom
     return accepted ? 'ok' : 'failed';
   };
   let pending = nodes;
-  await repeat(options, options.writeDeadlineMs, async () => {
+  await repeat({ ...options, unmet: 'a node responded to no write' }, options.writeDeadlineMs, async () => {
     timedOut.clear();
     // One at a time, so that the writes cannot block each other.
     for (const node of pending) if (await attempts.make(node, task)) timedOut.delete(node);

@@ -33,6 +33,8 @@ export interface ProbeOptions extends Pick<ProbeObservations, 'visibility'> {
   readonly writeDeadlineMs: number;
   /** How long each successive write may take to become visible. */
   readonly checkDeadlinesMs: readonly [number, ...number[]];
+  /** Called after each round, with what the store has not done yet, or null. */
+  readonly onRound?: (unmet: string | null) => void;
   /** Ends the probe early; its observations then mean nothing. */
   readonly signal?: AbortSignal;
 }
@@ -64,7 +66,7 @@ interface Offered {
 async function offerWrite(options: ProbeOptions): Promise<Offered> {
   const attempts = new Attempts(options);
   let accepted: Offered['accepted'] = false;
-  await repeat(options, options.writeDeadlineMs, async () => {
+  await repeat({ ...options, unmet: 'no node accepted a write' }, options.writeDeadlineMs, async () => {
     // The same for all nodes, because a node may accept only the keys of its own shard.
     const fresh = options.fresh();
     const write: Task = async client => {
@@ -88,7 +90,7 @@ async function checkNodes(
       ? async client => ((await options.probe.write(client, options.fresh())) ? 'ok' : 'failed')
       : async client => ((await check(client)) ? 'ok' : 'stale');
   let pending = check === true ? options.serving : options.nodes;
-  await repeat(options, deadlineMs, async () => {
+  await repeat({ ...options, unmet: 'a node did not show a new write' }, deadlineMs, async () => {
     const passed = await Promise.all(pending.map(node => attempts.make(node, task)));
     pending = pending.filter((_, position) => !passed[position]);
     return isSatisfied({ ...options, checks: attempts.latest() });
@@ -102,14 +104,21 @@ export function isSatisfied(observations: Omit<ProbeObservations, 'writes'>): bo
 }
 
 /** A round counts for no more than its timeouts explain, so a stall of this machine does not use up the deadline. */
-export async function repeat(options: ProbeOptions, deadlineMs: number, round: () => Promise<boolean>): Promise<void> {
-  const { clock, signal, nodes, operationTimeoutMs } = options;
+export async function repeat(
+  options: ProbeOptions & { readonly unmet?: string },
+  deadlineMs: number,
+  round: () => Promise<boolean>,
+): Promise<void> {
+  const { clock, signal, nodes, operationTimeoutMs, unmet = 'a request of the probe did not succeed' } = options;
   let waitedMs = 0;
   for (let count = 1; !signal?.aborted; count++) {
     const start = clock.now();
-    if (await round()) return;
+    // A store that recovers just in time may have dropped the requests of the round before.
+    const isLast = waitedMs >= deadlineMs;
+    const isMet = await round();
+    options.onRound?.(isMet ? null : unmet);
+    if (isMet || (isLast && count >= minimumRounds)) return;
     waitedMs += Math.min((clock.now() - start) / nanosPerMs, nodes.length * operationTimeoutMs);
-    if (waitedMs >= deadlineMs && count >= minimumRounds) return;
     const pauseMs = Math.min(Math.max(longestPauseMs, waitedMs * latePauseShare), firstPauseMs * 2 ** (count - 1));
     await sleep(clock, pauseMs, signal).catch(() => undefined);
     waitedMs += pauseMs;

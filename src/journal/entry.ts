@@ -6,7 +6,7 @@ import type { Claims, Guarantee } from '../base/claims.ts';
 import { crashKey } from '../base/fingerprint.ts';
 import { withoutUndefined } from '../base/json-object.ts';
 import { dependsOnTime, guaranteeOf, violations } from '../checker/violations.ts';
-import { ambiguities, guaranteeAtStake, unclaimedProblems } from '../verdict/claims.ts';
+import { ambiguities, exceptionFor, guaranteeAtStake, unclaimedProblems } from '../verdict/claims.ts';
 import { type CaseExpectation, expectationInWords } from '../verdict/policy.ts';
 import type { RunRecord, ViolationProblem } from '../verdict/record.ts';
 import type { Decision } from '../verdict/run.ts';
@@ -59,6 +59,7 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
   const observed = record?.observations;
   const begun = record?.scope?.faults ?? [];
   const verified = verifiedCells(run);
+  const contradicted = guaranteesAtStake(run);
   return {
     result: resultOf(run),
     end: decision.end,
@@ -91,8 +92,13 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
     crashState: observed?.crashState,
     verified,
     held: [...new Set(verified.map(({ guarantee }) => guarantee))],
-    contradicted: guaranteesAtStake(run),
+    contradicted,
+    isUnrecovered: contradicted.length > 0 ? isUnrecovered(run) : undefined,
   };
+}
+
+function isUnrecovered({ record }: EndedRun): boolean {
+  return record?.problems.some(each => each.kind === 'undecided' && each.code === 'not-ready') ?? false;
 }
 
 /** The self-test has the same error for data of an earlier run, but it ends before the run starts. */
@@ -176,6 +182,8 @@ function guaranteesAtStake({ record, claims }: EndedRun): Guarantee[] {
   const atStake = new Set(
     record.problems.flatMap(each => (unclaimed?.has(each) ? [] : (guaranteeAtStake(each) ?? []))),
   );
+  for (const guarantee of record.inDoubt ?? [])
+    if (!claims || !record.scope || !exceptionFor(claims, guarantee, record.scope)) atStake.add(guarantee);
   const checksConsistency = record.observations?.verified.some(({ guarantee }) => guarantee === 'consistency');
   // A read that misses a lost write is inconsistent as well.
   if (atStake.has('durability') && checksConsistency) atStake.add('consistency');

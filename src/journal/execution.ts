@@ -134,6 +134,8 @@ export const executionSchema = purposeSchema.extend({
   /** The guarantees for which it is positive evidence, and the claimed ones that it violates or puts in doubt. */
   held: z.array(guarantee),
   contradicted: z.array(guarantee),
+  /** With `contradicted`: whether its store had long been waited for when it ended. Missing before format 7. */
+  isUnrecovered: flag,
   /** The facts behind `held`, for each row of the matrix. Missing before format 4. */
   verified: z.array(z.object({ guarantee, family: z.enum(faultFamilies), count })).optional(),
   /** Set on reading, if its directory is corrupt or has no verdict. */

@@ -69,7 +69,7 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
       return symptoms.length > 0 && symptoms.every(key => known.has(key)) ? 'trial' : null;
     }
     if (each.isReplaced || (path !== null && replaced.has(path))) return 'replaced';
-    if (mayHaveHung(each)) return null;
+    if (hasOpenCheck(each)) return null;
     if (wasStopped(each) || (role === 'skipped' && each.isBeforeResume)) return 'stopped';
     if (role === 'probe') return isDoubt(each) || result.verdict === 'error' ? null : 'trial';
     if (isTrial(each)) return 'trial';
@@ -101,7 +101,7 @@ function countedAs(
 ): Pick<Standing, 'verdict' | 'exit'> {
   const { result, damage } = execution;
   if (isDead && !damage) return { verdict: 'vacuous', exit: exitCode.vacuous };
-  const isUnknown = isGuess || mayHaveHung(execution);
+  const isUnknown = isGuess || hasOpenCheck(execution);
   const ownExit = hasFailed(execution) && wasStopped(execution) ? exitCode.fail : result.exit;
   const verdict = isUnknown ? 'unknown' : result.verdict;
   const exit = isUnknown ? exitCode.unknown : ownExit;
@@ -118,11 +118,11 @@ function wasStopped({ end, isCutShort = false, isBeforeResume = false }: Executi
   return end === 'interrupted' && (isCutShort || isBeforeResume);
 }
 
-/** It was stopped while the recovery of its store was overdue. Running it again would hide a rare deadlock. */
-function mayHaveHung(each: Execution): boolean {
-  const isOverdue =
-    each.contradicted.includes('recovery') && each.violations.every(({ guarantee }) => guarantee !== 'recovery');
-  return isOverdue && wasStopped(each) && !hasFailed(each) && !isTrial(each);
+/** It was stopped while it waited for its store. Running it again would hide a rare deadlock. */
+function hasOpenCheck(each: Execution): boolean {
+  const { contradicted, violations, isUnrecovered } = each;
+  const beforeFormat7 = contradicted.includes('recovery') && violations.every(seen => seen.guarantee !== 'recovery');
+  return (isUnrecovered ?? beforeFormat7) && wasStopped(each) && !hasFailed(each) && !isTrial(each);
 }
 
 function sizeKey({ result, nodes }: Execution): string {

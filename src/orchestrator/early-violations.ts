@@ -92,7 +92,7 @@ export function withNewCasesFirst(
 }
 
 /** Calls `use` with a temporary copy of the history that ends before this event. */
-export async function withHistoryBefore<T>(index: number, path: string, use: (file: string) => Promise<T>): Promise<T> {
+async function withHistoryBefore<T>(index: number, path: string, use: (file: string) => Promise<T>): Promise<T> {
   const file = `${path}.before-fault`;
   try {
     await pipeline(linesBefore(index, path), createWriteStream(file));

@@ -5,19 +5,18 @@
 import { workloadCheckers } from '../workloads/catalogue.ts';
 import { statSync } from 'node:fs';
 import { exitCode, OrdealError } from '../base/errors.ts';
+import { checksOf, hasFinalReads } from '../base/recovery-checks.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { showCount } from '../base/text.ts';
 import { wallMs } from '../base/time.ts';
-import { checkerByName } from '../check-catalogue/catalogue.ts';
 import type { Checker, CheckResult } from '../checker/checker.ts';
 import { sumOf } from '../check-catalogue/measure/availability.ts';
 import { planRun } from '../config/plan/plan-run.ts';
 import { policyOf, savedPolicy } from '../config/policy.ts';
 import type { Judgement } from '../check-runner/judging.ts';
 import { isOwn } from '../check-runner/own.ts';
-import { lateTimersMs } from '../run/late-timers.ts';
 import type { Policy } from '../verdict/policy.ts';
-import { overdueProblems, recordOf } from '../verdict/problems.ts';
+import { recordOf } from '../verdict/problems.ts';
 import { withQuarantine } from '../verdict/quarantine.ts';
 import { abortedBy, type Control, withControls } from '../verdict/record.ts';
 import { decideRun, type Decision } from '../verdict/run.ts';
@@ -99,16 +98,11 @@ export async function judgeRun(
       ...found,
       ...(notes.length > 0 && { notes }),
       ...(lastFaults.length > 0 && { lastFaults }),
-      ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
+      ...(hasHostFailed && afterHostFailure(found)),
     };
     const checked = withoutFailedControl(recordOf({ ...judged, results, faultsBefore }, facts, thresholds), facts);
-    const overdue =
-      facts.interrupted && !facts.hadRecovered && !plan.mayDiverge
-        ? overdueProblems(judged, plan.convergenceDeadlineMs + (plan.stableForMs ?? 0), lateTimersMs(planned))
-        : [];
     const own = {
       ...checked,
-      problems: [...checked.problems, ...overdue],
       scope,
       observations: namesState ? { ...observations, crashState: observedState(facts, checked) } : observations,
       ...(hasHostFailed && { disturbed: error.message }),
@@ -122,6 +116,11 @@ export async function judgeRun(
     const errors = error ? [error.message, ...facts.errors] : facts.errors;
     return { facts: { ...facts, errors }, judgement, verdict, record, decision, error };
   };
+}
+
+function afterHostFailure(facts: RunFacts): Partial<RunFacts> {
+  const recovery = checksOf(facts).map(({ isStalled: _stalled, isStuck: _stuck, ...check }) => check);
+  return { crashed: null, recovery, stalled: false, stuck: false, hostDelay: undefined };
 }
 
 /** A checker that rejects the history is an error of the run, and must not erase what the other checkers find. */
@@ -152,14 +151,15 @@ function messagesOf({ traffic }: RunFacts, operations: number): readonly CheckRe
 /** Exported for tests. */
 export function checkersFor(
   planned: JudgedPlan,
-  facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'cutShort' | 'model' | 'documentedLevels'>,
+  facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'recovery' | 'model' | 'documentedLevels'>,
 ): readonly (string | Checker)[] {
   const ofTests = facts.model === undefined ? [] : [planned.plan.consistency ?? 'linearizable'];
   const chosen = [...ofTests, ...plannedCheckers(planned, facts.documentedLevels)];
-  const hasNoEnd = facts.interrupted || facts.endedEarly !== undefined || facts.cutShort?.hasFinalReads === false;
-  return hasNoEnd
-    ? chosen.filter(checker => !(typeof checker === 'object' ? checker : checkerByName(checker)).judgesEnd)
-    : chosen;
+  const { interrupted, endedEarly, recovery = [] } = facts;
+  const wasStopped = interrupted || endedEarly !== undefined || recovery.some(({ state }) => state === 'open');
+  const hasNoEnd = wasStopped && !hasFinalReads(recovery);
+  // Built-in checkers report missing final reads as such. A custom one may take them for a loss.
+  return hasNoEnd ? chosen.filter(checker => !(isOwn(checker) && checker.judgesEnd)) : chosen;
 }
 
 /** The checkers of the workload, with the consistency model that the plan chose, and those that were asked for. */

@@ -49,7 +49,6 @@ export function supervise(options: SupervisionOptions): Supervision {
     options.onOpened?.(open);
   };
   const onEvent = (event: HistoryEvent): void => {
-    episode?.see(event);
     hasStarted ||= event.type === 'phase' && event.name === 'main';
     options.onEvent?.(event);
   };

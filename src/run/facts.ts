@@ -1,4 +1,5 @@
 /** What a run hands to the outcome and the reports. These fields are stored, so they must stay compatible. */
+import type { RecoveryCheck } from '../base/recovery-checks.ts';
 import type { Stakes } from '../base/stakes.ts';
 import type { StoreWork } from '../base/work.ts';
 import type { FaultRecord } from '../history/event.ts';
@@ -13,6 +14,8 @@ import type { ExplainedState } from './crash-states/explanation.ts';
 export interface RunFacts {
   /** What went wrong in the harness or the faults, in sentences: a fault that could not be undone. */
   readonly errors: readonly string[];
+  /** How each check after healing ended. `notReady`, `hadRecovered`, `cutShort`, `stalled` and `stuck` follow from it. Missing before format 7. */
+  readonly recovery?: readonly RecoveryCheck[];
   /** Describes each node, or the cluster, that did not recover from the faults. */
   readonly notReady?: readonly string[];
   /** The storage faults whose nodes did not recover, with what was measured. They have no `end` event. */
@@ -32,7 +35,7 @@ export interface RunFacts {
   readonly hadRecovered?: boolean;
   /** Why the run ended before its time limit; absent when it did not. */
   readonly endedEarly?: string;
-  /** Set if a wait after healing was ended before its deadline; see `wait-budget.ts`. */
+  /** Set if a wait after healing was ended before its deadline, because an audit had already reported the problem. */
   readonly cutShort?: { readonly reason: string; readonly hasFinalReads: boolean };
   /** Evidence that the host was overloaded. Monitored only in parallel runs. */
   readonly starved?: string;
@@ -40,7 +43,7 @@ export interface RunFacts {
   readonly hostDelay?: HostDelay | undefined;
   /** Set when the replicas responded promptly but kept the same disagreement, which overload does not explain. */
   readonly stalled?: boolean;
-  /** Likewise, when the store did not recover although its nodes had CPU time; see `promptness.ts`. */
+  /** Likewise, when the store did not recover although its nodes had CPU time. */
   readonly stuck?: boolean;
   /** Faults of the schedule that never began. */
   readonly skipped: readonly SkippedFault[];

@@ -7,8 +7,14 @@ import { nanosPerMs, sleep } from '../base/time.ts';
 import type { Inventory } from '../generator/inventory.ts';
 import { batchesOf, type KeyAccess, registerAccess } from '../generator/key-access.ts';
 import type { Completion, Invocation } from '../history/event.ts';
+import { allowanceMs } from './recovery/allowances.ts';
+import type { Recovery } from './recovery/recovery.ts';
 import { sendAll } from './send-all.ts';
 import type { Stage } from './stage.ts';
+
+interface ReadingStage extends Stage {
+  readonly recovery?: Pick<Recovery, 'see'>;
+}
 
 interface Stored {
   readonly inventory: Inventory;
@@ -35,14 +41,14 @@ const pauseMs = 250;
 /** After so many failures in a row, a thread leaves its node alone until the next round. */
 const mostFailures = 3;
 
-export async function readBack(stage: Stage, { inventory, cold, ...used }: Written): Promise<ReadBack> {
+export async function readBack(stage: ReadingStage, { inventory, cold, ...used }: Written): Promise<ReadBack> {
   const own = inventory ? await readAll(stage, { inventory, access: registerAccess }, used.nextProcess) : used;
   if (!cold) return own;
   const { keys, nextProcess } = await readAll(stage, cold, own.nextProcess);
   return { keys: [...new Set([...own.keys, ...keys])], nextProcess };
 }
 
-async function readAll(stage: Stage, { inventory, access }: Stored, firstProcess: ProcessId): Promise<ReadBack> {
+async function readAll(stage: ReadingStage, { inventory, access }: Stored, firstProcess: ProcessId): Promise<ReadBack> {
   const { plan, clock, signal } = stage;
   const all = inventory.keys();
   const unconfirmed = new Set(all);
@@ -72,7 +78,9 @@ async function readAll(stage: Stage, { inventory, access }: Stored, firstProcess
     });
     const hasProgressed = unconfirmed.size < before;
     if (hasProgressed) progressAt = clock.now();
-    if (unconfirmed.size <= mostSuspects || clock.now() - progressAt >= plan.convergenceDeadlineMs * nanosPerMs) break;
+    const isOver = clock.now() - progressAt >= allowanceMs(plan, 'second-look') * nanosPerMs;
+    if (unconfirmed.size <= mostSuspects || isOver) break;
+    stage.recovery?.see({ symptoms: ['missing-data', 'silent-node'], words: 'many keys could not be read back' });
     keys = hasProgressed ? [...unconfirmed] : evenSample([...unconfirmed], sampleSize);
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }

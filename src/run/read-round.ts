@@ -14,7 +14,7 @@ import { eachThread } from '../generator/threads.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../history/event.ts';
 import { isSilent } from './interpreter/backoff.ts';
-import type { Promptness } from './promptness.ts';
+import type { Recovery } from './recovery/recovery.ts';
 import { askClients, type ClientStage } from './stage.ts';
 
 export interface RoundStage extends ClientStage {
@@ -23,8 +23,8 @@ export interface RoundStage extends ClientStage {
   readonly signal?: AbortSignal;
   /** What the answers must show. @default it is enough that they agree */
   readonly accounts?: Accounts | null;
-  /** Sees every response. @default none */
-  readonly promptness?: Promptness;
+  /** Its evidence gets every response. @default none */
+  readonly recovery?: Pick<Recovery, 'evidence' | 'graceMs' | 'see'>;
 }
 
 export interface Round {
@@ -80,7 +80,7 @@ export async function askEveryNode(stage: RoundStage, round: Round): Promise<Ask
       slowestMs = Math.max(slowestMs, isSilent(event) ? Infinity : tookMs);
       if (node === null) return;
       busyMs.set(node, (busyMs.get(node) ?? 0) + Math.min(tookMs, plan.operationTimeoutMs) / threadsPerNode);
-      stage.promptness?.see(node, event, time);
+      stage.recovery?.evidence.seeResponse(node, event, time);
       if (event.type !== 'ok') return;
       lastAnswers.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
       const read = { f, key, value: input };

@@ -5,7 +5,7 @@
  * While the replicas differ, only the reads that are still open are repeated, with a few others that show whether a node responds at
  * all. Once none is open, a whole round confirms the agreement.
  *
- * `convergence-deadline.ts` decides when to stop. A round counts for no more than its requests explain, because this machine may have
+ * `recovery/agreement.ts` decides when to stop. A round counts for no more than its requests explain, because this machine may have
  * stalled. It reads the parts of a response only as long as the run waits for a silent node.
  *
  * How it can mislead: a read that goes through consensus shows what the cluster holds, not what this replica holds. So
@@ -25,13 +25,13 @@ import {
 } from '../checker/convergence/last-answers.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Invocation, PhaseName } from '../history/event.ts';
-import { ConvergenceDeadline, type DeadlineOptions, type FinalReadsEnd, forTheSilent } from './convergence-deadline.ts';
-import type { GraceMs } from './late-timers.ts';
 import type { RoundOfCopies } from './own-copies.ts';
 import { askEveryNode, type Round, type RoundStage } from './read-round.ts';
+import { Agreement, type AgreementOptions, type FinalReadsEnd, type Gaps } from './recovery/agreement.ts';
+import { allowanceMs } from './recovery/allowances.ts';
 
-export interface FinalReadsOptions extends RoundStage, DeadlineOptions {
-  readonly plan: RoundStage['plan'] & DeadlineOptions['plan'];
+export interface FinalReadsOptions extends RoundStage, AgreementOptions {
+  readonly plan: RoundStage['plan'] & AgreementOptions['plan'];
   readonly workload: Pick<Workload, 'finalReads' | 'readOn' | 'answers'>;
   readonly recorder: RoundStage['recorder'] & { phase(name: PhaseName): unknown };
   /** The keys that were used while faults were active. */
@@ -45,8 +45,6 @@ export interface FinalReadsOptions extends RoundStage, DeadlineOptions {
   readonly excusedNodes?: (isOverdue: boolean) => Promise<readonly NodeName[]>;
   /** Sees every recorded event. @default no node may leave a read to a leader */
   readonly leadership?: Leadership;
-  /** @default the deadlines start at once */
-  readonly graceMs?: GraceMs;
   /** @default those for real time */
   readonly rounds?: RoundLimits;
 }
@@ -54,7 +52,7 @@ export interface FinalReadsOptions extends RoundStage, DeadlineOptions {
 export interface RoundLimits extends Pick<Round, 'maxFailures' | 'maxParts'> {
   readonly firstPauseMs: number;
   readonly pauseMs: number;
-  /** A round that ends at this time or later is the last, unless the replicas agree and must keep doing so. */
+  /** A round that begins at this time or later is the last, unless the replicas agree and must keep doing so. */
   readonly endsAt: Nanos;
 }
 
@@ -65,6 +63,8 @@ const realTimeLimits: RoundLimits = {
   maxParts: Infinity,
   endsAt: Infinity,
 };
+
+const noGaps: Gaps = { owing: [], hasUnreadable: false, lacksData: false };
 
 /** Every round repeats about so many reads, whether they are open or not. */
 const controlReads = 20;
@@ -79,7 +79,7 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
   const defers: Wanted['defers'] = (node, read) => options.leadership?.defers(node, read) ?? false;
   let wanted: Wanted = { nodes: plan.nodes, reads: all, defers };
   const lastAnswers = createLastAnswers(workload.answers);
-  const deadline = new ConvergenceDeadline(options, lastAnswers);
+  const deadline = new Agreement(options, lastAnswers);
   let { firstProcess } = options;
   let { pauseMs } = limits;
   let [reads, skipped, lookedAt, carriedMs] = [all, 0, clock.now(), 0];
@@ -87,28 +87,28 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
   while (!signal?.aborted) {
     const threadsPerNode = (areIndependent && options.threadsPerNode?.(reads.length)) || 1;
     const begunAt = clock.now();
-    const isLate = () => clock.now() - begunAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
+    const isLate = () => clock.now() - begunAt >= allowanceMs(plan, 'silent-node') * nanosPerMs;
     const round = { ...limits, reads: rotated(reads, skipped), threadsPerNode, lastAnswers, isLate, firstProcess };
     const { nextProcess, busyMs, isUnfinished, ...asked } = await askEveryNode(options, round);
     firstProcess = nextProcess;
     // A node that failed is asked for other reads first, so that in the end it was asked for all of them.
     skipped += limits.maxFailures * threadsPerNode;
     const { copies, unread = [] } = (await options.recordCopies?.()) ?? {};
-    const lacksCopy = unread.some(({ isOwed }) => isOwed);
+    const withoutCopy = unread.flatMap(({ node, isOwed }) => (isOwed ? node : []));
     if (copies) lastAnswers.take({ time: clock.now(), copies });
     const excused = await options.excusedNodes?.(deadline.isOverdue);
     if (excused) wanted = { ...wanted, nodes: wanted.nodes.filter(node => !excused.includes(node)) };
     const isShown = () => [...lastAnswers.subjects.values()].every(each => isAccountedFor(each, options));
-    const isAgreed = !isUnfinished && !lacksCopy && haveAgreed(lastAnswers, wanted) && isShown();
+    const isAgreed = !isUnfinished && withoutCopy.length === 0 && haveAgreed(lastAnswers, wanted) && isShown();
     const wasWhole = reads.length === all.length;
     reads = isAgreed || !areIndependent ? all : openReads(options, lastAnswers, wanted);
     if (isAgreed && !wasWhole) continue;
     if (isUnfinished && isLate()) break;
-    if (!isAgreed && clock.now() >= limits.endsAt) break;
+    if (!isAgreed && begunAt >= limits.endsAt) break;
 
     const missedBefore = missing;
     missing = unansweredReads(lastAnswers, wanted);
-    const isEarly = (options.graceMs?.() ?? 0) > 0 && (missing > 0 || !plan.mayDiverge);
+    const isEarly = (options.recovery?.graceMs() ?? 0) > 0 && (missing > 0 || !plan.mayDiverge);
     const elapsedMs = isEarly ? 0 : (clock.now() - lookedAt) / nanosPerMs;
     const countedMs = Math.min(elapsedMs, limits.maxFailures * plan.operationTimeoutMs + pauseMs);
     const durationMs = countedMs + carriedMs;
@@ -116,12 +116,29 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     carriedMs = missing < missedBefore ? 0 : Math.max(0, Math.min(elapsedMs, busyMs) - countedMs);
     const slowestMs = missing > 0 || isUnfinished ? Infinity : asked.slowestMs;
     lookedAt = clock.now();
-    const end = deadline.after({ time: lookedAt, durationMs, slowestMs, missing, lacksCopy, isAgreed });
+    const gaps = isAgreed ? noGaps : gapsIn(lastAnswers, { ...options, wanted, withoutCopy });
+    const end = deadline.after({ time: lookedAt, durationMs, slowestMs, missing, isAgreed, ...gaps });
     if (end !== null) return end;
     pauseMs = Math.max(limits.pauseMs, deadline.leastPauseMs);
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
   return 'gave-up';
+}
+
+/** What the responses so far lack. */
+function gapsIn(
+  answers: LastAnswers,
+  options: FinalReadsOptions & { readonly wanted: Wanted; readonly withoutCopy: readonly NodeName[] },
+): Gaps {
+  const { wanted, withoutCopy } = options;
+  const { nodes, reads } = wanted;
+  const owedBy = nodes.map(node => unansweredReads(answers, { ...wanted, nodes: [node] }));
+  const isUnread = (read: Wanted['reads'][number]): boolean => !answers.subjects.has(subjectName(read));
+  return {
+    owing: [...new Set([...nodes.filter((_, at) => owedBy[at] !== 0), ...withoutCopy])],
+    hasUnreadable: owedBy.every(count => count > 0 && count < reads.length) && reads.some(isUnread),
+    lacksData: [...answers.subjects.values()].some(each => !each.isSplit && !isAccountedFor(each, options)),
+  };
 }
 
 function rotated(reads: readonly Invocation[], by: number): readonly Invocation[] {

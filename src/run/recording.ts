@@ -6,12 +6,12 @@ import type { HistoryHeader } from '../history/event.ts';
 import { Recorder } from '../history/record/recorder.ts';
 import { allWorkloads, isNamesake } from '../workloads/catalogue.ts';
 import { isKnownByName } from './carried-out.ts';
-import { watchedForMs } from './convergence-deadline.ts';
 import { Hits } from './hits.ts';
 import { watchLeadership } from './leadership-watch.ts';
 import { Activity } from './liveness/activity.ts';
 import { MisconfigurationWatch } from './misconfiguration-watch.ts';
 import { describeSystem } from './plan.ts';
+import { allowanceMs } from './recovery/allowances.ts';
 import type { RunOptions } from './run-options.ts';
 import { Touched } from './touched.ts';
 
@@ -71,7 +71,7 @@ function headerOf({ plan, workload, ownWorkloads, system, startedAt }: RunOption
     model: workload.model?.name ?? null,
     answers: workload.answers,
     ...(plan.consistency !== undefined && { consistency: plan.consistency }),
-    convergeWithinMs: Math.ceil(watchedForMs(plan)),
+    convergeWithinMs: Math.ceil(allowanceMs(plan, 'differing-replicas')),
     seed: plan.seed,
     nodes: plan.nodes,
     startedAt: startedAt ?? wallTime(),

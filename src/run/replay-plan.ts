@@ -6,7 +6,7 @@
 import { present } from '../base/assert.ts';
 import type { Guarantee } from '../base/claims.ts';
 import { asSentBy } from './carried-out.ts';
-import { watchedForMs } from './convergence-deadline.ts';
+import { allowanceMs } from './recovery/allowances.ts';
 import type { EarlierPlan, Plan, PlannedRun, WorkloadPlan } from './plan.ts';
 import { type FieldWith, fieldsWith } from './plan-fields.ts';
 
@@ -56,7 +56,9 @@ export function mayCheckLess(
     consistency: isLevel && saved.consistency !== today.consistency,
     isConsistencyChosen: isLevel && saved.isConsistencyChosen === true && !today.isConsistencyChosen,
     convergenceDeadlineMs: guarantee === 'recovery' && today.convergenceDeadlineMs > saved.convergenceDeadlineMs,
-    lateDeadlineMs: guarantee === 'convergence' && watchedForMs(today) > watchedForMs(saved),
+    lateDeadlineMs:
+      guarantee === 'convergence' &&
+      allowanceMs(today, 'differing-replicas') > allowanceMs(saved, 'differing-replicas'),
     stableForMs: guarantee === 'convergence' && (today.stableForMs ?? 0) < (saved.stableForMs ?? 0),
     isEventual: isLevel && today.isEventual === true && !saved.isEventual,
     mayDiverge: guarantee === 'convergence' && today.mayDiverge === true && !saved.mayDiverge,

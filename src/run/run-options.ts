@@ -13,7 +13,7 @@ import type { Fingerprint } from '../base/fingerprint.ts';
 export interface RunOptions extends Omit<PlannedRun, 'checkers'>, Partial<Pick<PlannedRun, 'checkers'>> {
   /** Whether the run goes on after this crash, with its node restarted. @default it ends */
   readonly survives?: (crash: Fingerprint) => boolean;
-  /** See `DeadlineOptions`. */
+  /** See `AgreementOptions`. */
   readonly excusedSplits?: number;
   readonly directory: RunDirectory;
   readonly clock: Clock;
@@ -29,9 +29,9 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'>, Partial<Pick<P
   readonly earlierData?: EarlierData;
   /** Ends the main phase early. Healing, final reads and checks follow as usual. */
   readonly wrapUp?: AbortSignal | undefined;
-  /** Aborted when a run of the mix has proved a violation. That ends the main phase, and limits the waits after it. */
+  /** Aborted when a run of the mix has proved a violation. That ends the main phase. */
   readonly violationProved?: AbortSignal;
-  /** The guarantees that an audit has already seen broken under these faults; see `wait-budget.ts`. @default none */
+  /** The guarantees that an audit has already seen broken under these faults; see `Recovery`. @default none */
   readonly brokenBefore?: readonly Guarantee[];
   /** Set for the episodes of an audit. */
   readonly workMeter?: WorkMeter | undefined;

@@ -24,7 +24,6 @@ import { runWorkload, startFaults } from './phases/workload.ts';
 import type { PlannedRun } from './plan.ts';
 import { startRecording } from './recording.ts';
 import type { RunOptions } from './run-options.ts';
-import { WaitBudget } from './wait-budget.ts';
 
 /** Rejects with an `OrdealError` when the system does not start. What goes wrong later is in the facts. */
 export async function run(options: RunOptions): Promise<RunFacts> {
@@ -41,10 +40,9 @@ export async function run(options: RunOptions): Promise<RunFacts> {
     const workload = await runWorkload(serving, { data, faults });
     const healed = await heal(started, faults);
     const settled = await settle(started, healed);
-    using budget = new WaitBudget(started, healed.graceMs);
-    const reads = await finalReads(serving, { data, workload, healed, settled, budget });
-    const liveness = await checkLiveness(serving, { rehearsal, workload, healed, reads, budget });
-    stopped = await stop(started, { faults, healed, phases: [started, data, healed, reads, liveness, budget] });
+    const reads = await finalReads(serving, { data, workload, healed, settled });
+    const liveness = await checkLiveness(serving, { rehearsal, workload, healed, reads });
+    stopped = await stop(started, { faults, healed, phases: [started, data, healed, reads, liveness] });
     if (rehearsal.rejecting) throw rehearsal.rejecting.error;
     started.misconfiguration.signal.throwIfAborted();
   } catch (error) {

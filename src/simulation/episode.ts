@@ -10,6 +10,7 @@ import { withHintInMessage } from '../base/errors.ts';
 import type { Key, NodeName } from '../base/names.ts';
 import type { Invocation } from '../history/event.ts';
 import type { LivenessMode } from '../history/liveness.ts';
+import { usualDeadlineMs, usualLateDeadlineMs } from '../run/recovery/allowances.ts';
 
 export interface Episode extends EpisodeSettings {
   /** Decides how long each message takes, and what `Machine.random` returns. */
@@ -81,9 +82,9 @@ export const simulatedFaults = {
 export type FaultName = keyof typeof simulatedFaults;
 
 /** Without `convergeWithinMs`: how long the nodes have to respond after healing, and then to accept a write. */
-export const deadlineMs = 10_000;
+export const deadlineMs: number = usualDeadlineMs;
 /** The same for replicas that respond, but are behind. */
-export const lateDeadlineMs = 60_000;
+export const lateDeadlineMs: number = usualLateDeadlineMs;
 export const usualStableMs = 6_000;
 
 /** Those that are given. Throws a `TypeError` for an invalid one, since test runners do not check types. */

@@ -4,6 +4,7 @@
 import { formatDurationMs } from '../base/duration.ts';
 import { exitCode, formatPlace, OrdealError } from '../base/errors.ts';
 import type { Fingerprint } from '../base/fingerprint.ts';
+import { checksOf, type RecoveryCheck } from '../base/recovery-checks.ts';
 import { sum } from '../base/sum.ts';
 import { countOf, showCount } from '../base/text.ts';
 import { decisiveIn } from '../checker/anomalies.ts';
@@ -31,7 +32,9 @@ export function recordOf(
   thresholds: readonly Threshold[] = [],
 ): RunRecord {
   const { results, diagnosis } = checked;
-  const { errors = [], notReady = [], doubts = [], interrupted, endedEarly, starved, traffic } = facts;
+  const { errors = [], doubts = [], interrupted, endedEarly, starved, traffic } = facts;
+  const checks = checksOf(facts);
+  const inDoubt = [...new Set(checks.flatMap(({ trouble }) => trouble?.doubts ?? []))];
   return {
     problems: [
       ...diagnosis.findings.map(finding => violationOf(finding, checked, facts)),
@@ -39,8 +42,7 @@ export function recordOf(
       ...undiagnosed(checked),
       ...errors.map(message => internalError('RUNNER', message)),
       ...falseAlarm(results, endedEarly),
-      ...shortenedWait(facts),
-      ...notReady.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] })),
+      ...checks.flatMap(check => unrecovered(check, interrupted)),
       ...doubts.map((message): Problem => ({ kind: 'undecided', code: 'unexplained', messages: [message] })),
       ...results.flatMap(result => inconclusive(result, checked)),
       ...notCovered(facts),
@@ -50,6 +52,7 @@ export function recordOf(
       ...crossedThresholds(results, thresholds),
     ],
     end: interrupted ? 'interrupted' : endedEarly === undefined ? 'complete' : 'bailed',
+    ...(inDoubt.length > 0 && { inDoubt }),
     ...(starved !== undefined && { disturbed: starved }),
     ...(facts.hostDelay && { hostDelay: facts.hostDelay }),
     passed: results.filter(({ validity }) => validity === 'valid').map(summaryOf),
@@ -70,25 +73,6 @@ export function failedStart(error: Error): RunRecord {
 export function uncheckedRun(error: Error, facts: RunFacts | null, plan: { readonly workload: string }): RunRecord {
   const counts = harnessProblem(error).exit !== exitCode.unavailable && facts !== null;
   return abortedBy(error, { problems: counts ? crashesOf(facts, plan) : [], end: 'aborted' });
-}
-
-/** An interruption tends to hit a store that hangs, before the deadline that would prove it. Time within the grace does not count. */
-export function overdueProblems(
-  { phases, duration }: Pick<Judgement, 'phases' | 'duration'>,
-  deadlineMs: number,
-  graceMs = 0,
-): readonly Problem[] {
-  const healed = phases.find(({ name }) => name === 'settle' || name === 'final-reads');
-  const graceEnd = (healed?.time ?? 0) + graceMs * 1e6;
-  const waits = phases.flatMap(({ name, time }, at) =>
-    name === 'final-reads' || name === 'liveness'
-      ? [(phases[at + 1]?.time ?? duration) - Math.max(time, graceEnd)]
-      : [],
-  );
-  const waitedMs = Math.round(Math.max(0, ...waits) / 1e6);
-  if (waitedMs <= deadlineMs) return [];
-  const message = `it had waited ${formatDurationMs(waitedMs)} for the store to recover, longer than converge-within`;
-  return [{ kind: 'undecided', code: 'not-ready', messages: [message] }];
 }
 
 /** A run whose turn never came. */
@@ -156,10 +140,12 @@ export function crashOf(
 }
 
 function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts>): Problem {
-  const { stalled, stuck } = facts;
   const fingerprint = facts.held || facts.crashState ? fingerprintOfFinding(finding, checked, facts) : null;
   const { violation: id, signature, title, checker } = finding;
   const isOutage = id === 'unreadable' || guaranteeOf(id) === 'recovery';
+  const isCertain = checksOf(facts).some(check =>
+    id === 'not-converged' ? check.isStalled : isOutage && check.isStuck,
+  );
   const { results, diagnosis } = checked;
   const faultsBefore = checked.faultsBefore?.get(signature);
   const others = new Set<unknown>(diagnosis.findings.map(({ violation }) => violation).filter(each => each !== id));
@@ -173,7 +159,7 @@ function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts
     id,
     signature,
     aliases: [...new Set([...aliases, ...signaturesOf({ signature }).filter(other => other !== signature)])],
-    isTimeDependent: dependsOnTime(id) && !(id === 'not-converged' ? stalled : stuck && isOutage),
+    isTimeDependent: dependsOnTime(id) && !isCertain,
     ...(faultsBefore && { faultsBefore }),
     ...(fingerprint && { fingerprint }),
     title,
@@ -202,10 +188,15 @@ function falseAlarm(results: readonly CheckResult[], alarm: string | undefined):
   ];
 }
 
-function shortenedWait({ cutShort }: Partial<RunFacts>): readonly Problem[] {
-  if (!cutShort) return [];
-  const messages = [`the run stopped waiting for the store after healing, because ${cutShort.reason}`];
-  return [{ kind: 'undecided', code: 'cut-short', messages }];
+/** The checkers report what the history shows of a missed check. A crash or an error explains an open one by itself. */
+function unrecovered(check: RecoveryCheck, isInterrupted = false): readonly Problem[] {
+  const { reasons = [], trouble, endedBecause, waitedMs = 0 } = check;
+  const problems = reasons.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] }));
+  if (endedBecause === undefined && !(trouble && isInterrupted)) return problems;
+  const stuck = trouble ? [`the store had not recovered after ${formatDurationMs(waitedMs)}: ${trouble.words}`] : [];
+  const why = endedBecause === undefined ? [] : [`the run stopped waiting, because ${endedBecause}`];
+  const code = why.length > 0 ? 'cut-short' : trouble?.isLong ? 'not-ready' : 'open';
+  return [{ kind: 'undecided', code, title: 'The store had not recovered', messages: [...stuck, ...why] }];
 }
 
 function inconclusive(result: CheckResult, checked: Checked): readonly Problem[] {

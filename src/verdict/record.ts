@@ -2,6 +2,7 @@
  * The record of a run: its problems and how it ended. Problems are only ever added, and none says what the verdict is.
  * Messages and titles are for display; no decision reads them.
  */
+import type { Guarantee } from '../base/claims.ts';
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import type { Fingerprint } from '../base/fingerprint.ts';
 import type { HostDelay } from '../run/facts.ts';
@@ -20,6 +21,8 @@ export interface RunRecord {
   readonly observations?: Observations;
   /** Whether the self-test ended the run because the store accepted an operation and responded wrongly. */
   readonly failsSelfTest?: boolean;
+  /** The guarantees of the checks after healing that were left open. */
+  readonly inDoubt?: readonly Guarantee[];
   /** Why deadlines prove nothing in this run, such as a machine that was too busy. */
   readonly disturbed?: string;
   /** Limits what `disturbed` excuses. @default it excuses every missed deadline */

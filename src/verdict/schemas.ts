@@ -123,6 +123,7 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
   scope: scopeSchema.exactOptional(),
   observations: observationsSchema.exactOptional(),
   failsSelfTest: z.boolean().exactOptional(),
+  inDoubt: z.array(z.enum(guaranteeNames)).exactOptional(),
   disturbed: text.exactOptional(),
   hostDelay: z
     .object({ waitedMs: z.number(), stalledMs: z.number(), queuedMs: z.number(), deadlineMs: z.number() })

@@ -21,14 +21,21 @@ test('all workloads on keys share the first recipe of a --bin node', async () =>
 });
 
 /** When each signal is aborted, in seconds. `events` are called at their second. */
-async function endingWith(events, { owesEpisode = false, surveySeconds = 0 } = {}) {
+async function endingWith(events, { owesEpisode = false, surveySeconds = 0, bails = false } = {}) {
   const clock = new FakeClock();
   const ending = new Ending();
   using time = signalAfter(clock, 20_000);
   await clock.advance(surveySeconds * 1_000);
   const leftMs = () => Math.max(0, 20_000 - clock.now() / 1e6);
   const overtimeMs = () => Math.max(0, clock.now() / 1e6 - 20_000);
-  using _ = ending.watch({ clock, noNewRuns: time.signal, leftMs, overtimeMs, owesEpisode });
+  using _ = ending.watch({
+    clock,
+    noNewRuns: time.signal,
+    leftMs,
+    overtimeMs,
+    owesEpisode,
+    bail: bails ? time.signal : undefined,
+  });
   const times = {};
   for (const name of ['noNewRuns', 'wrapUp', 'discard'])
     ending[name].addEventListener('abort', () => (times[name] = clock.now() / 1e9));
@@ -63,12 +70,12 @@ test('a long episode begins to read back before the time is up', async () => {
 
 test.each([
   [
-    'runs are wrapped up on time, and stopped 12 s later',
+    'runs are wrapped up on time, and never stopped',
     [
       [8, heals],
       [10, ends],
     ],
-    { noNewRuns: 20, wrapUp: 20, discard: 32 },
+    { noNewRuns: 20, wrapUp: 20 },
   ],
   [
     'a store that recovers slowly begins earlier',
@@ -76,7 +83,7 @@ test.each([
       [1, heals],
       [15, ends],
     ],
-    { noNewRuns: 18, wrapUp: 18, discard: 32 },
+    { noNewRuns: 18, wrapUp: 18 },
   ],
   ['a first episode is shortened', [[5, endsFault]], { noNewRuns: 20, wrapUp: 24 }],
   ['a first episode waits for its first fault', [[26, endsFault]], { noNewRuns: 20, wrapUp: 26 }],
@@ -94,6 +101,9 @@ test('a survey that uses up the time is followed by one episode, which ends on t
   expect(await endingWith(events, { owesEpisode: true, surveySeconds: 22 })).toEqual({
     noNewRuns: 23,
     wrapUp: 25,
-    discard: 32,
   });
+});
+
+test('after --bail, the other runs are stopped 12 s later', async () => {
+  expect(await endingWith([[1, ends]], { bails: true })).toEqual({ noNewRuns: 20, wrapUp: 20, discard: 32 });
 });

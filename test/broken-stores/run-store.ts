@@ -42,6 +42,7 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsK
   /** A custom kind that is injected in place of the built-in one. */
   readonly kind?: string;
   readonly signal?: AbortSignal;
+  readonly clock?: FakeClock;
   /** Whether it is decided as an episode of an audit. */
   readonly isExploratory?: boolean;
   /** Further options of the run, and facts that its supervisor would add. */
@@ -66,6 +67,7 @@ export async function runStore(store: Store, options: Options) {
     kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : offsetMs ? 'clock' : 'pause',
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
+    clock = new FakeClock(),
     isExploratory = false,
     running,
     observed,
@@ -82,7 +84,6 @@ export async function runStore(store: Store, options: Options) {
     parameters: damaged ? { mode: 'flip' } : offsetMs ? { offsetMs } : {},
   }));
   const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
-  const clock = new FakeClock();
   const original = referenceOf ? workloadByName(referenceOf) : workload;
   const backed = withBackups(reference ?? referenceFor(original, () => clock.now() / nanosPerMs));
   const respond = store(backed);
@@ -139,7 +140,9 @@ export async function runStore(store: Store, options: Options) {
     isExploratory,
     ...(request.claims && { claims: request.claims }),
   };
-  const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))(error);
+  const { judgement, verdict, record, decision } = (await judgeRun({ ...planned, plan, directory, facts, policy }))(
+    error,
+  );
   const liveness = judgement.results.find(({ checker }) => checker === 'liveness');
   const violations = judgement.diagnosis.findings.map(({ violation }) => violation);
   return {
@@ -149,6 +152,8 @@ export async function runStore(store: Store, options: Options) {
     judgement,
     directory,
     record,
+    decision,
+    plan,
     facts,
     error: error as OrdealError | null,
     paused: paused(),

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type KnownBug, symptomsOf } from '../../src/diagnosis/known-bug.ts';
 import { stateOf, statesOf } from '../../src/journal/bugs.ts';
-import { ConvergenceDeadline } from '../../src/run/convergence-deadline.ts';
+import { Agreement } from '../../src/run/recovery/agreement.ts';
 import { excusedDivergence } from '../../src/verdict/bugs/matches.ts';
 import { defaultPolicy } from '../../src/verdict/policy.ts';
 import { knownInWords } from '../../src/verdict/quarantine.ts';
@@ -288,9 +288,10 @@ test.each([
   const policy = policyOf({ symptoms: ['not-converged'], extent: { 'not-converged': 1 } }, { status });
   const plan = { convergenceDeadlineMs: 10_000, lateDeadlineMs: 60_000, isEventual };
   const subjects = new Map(Array.from({ length: keys }, (_, key) => [key, { isSplit: true, said: new Map() }]));
-  const deadline = new ConvergenceDeadline({ plan, excusedSplits: excusedDivergence(policy, faults) }, { subjects });
+  const deadline = new Agreement({ plan, excusedSplits: excusedDivergence(policy, faults) }, { subjects });
   let waited = 0;
-  while (!deadline.after({ time: waited * 1e9, durationMs: 1_000, slowestMs: 1, missing, isAgreed: false })) waited++;
+  const round = { durationMs: 1_000, slowestMs: 1, missing, owing: missing > 0 ? ['n3'] : [], isAgreed: false };
+  while (!deadline.after({ ...round, time: waited * 1e9 })) waited++;
   expect(waited).toBe(seconds);
 });
 

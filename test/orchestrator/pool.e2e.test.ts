@@ -55,8 +55,27 @@ test.each(['episode', 'regression'])('the end of the overtime stops a run that i
     overtime.abort();
     return new Promise<never>(() => undefined);
   };
-  await using pool = poolIn(workplace, { discard: overtime.signal });
+  await using pool = poolIn(workplace, { overtime: overtime.signal });
   expect(await pool.run({ ...(await new MemoryStore({ open }).planned()), purpose: { role } }, signal)).toBeNull();
+});
+
+test.each([
+  ['episode', 'main'],
+  ['episode', 'final-reads'],
+  ['regression', 'heal'],
+])('the end of the overtime stops no check: %s, in the phase %s', async (role, phase) => {
+  using workplace = new Workplace();
+  const overtime = new AbortController();
+  const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
+  let events = 0;
+  const onEvent = event => {
+    if (events > 0 || event.name === phase) events++;
+    if (events > (phase === 'main' ? 50 : 0)) overtime.abort();
+  };
+  await using pool = poolIn(workplace, { overtime: overtime.signal });
+  const planned = await store.planned({ timeLimit: phase === 'main' ? '1h' : '400ms' });
+  const outcome = await pool.run({ ...planned, purpose: { role }, onEvent }, signal);
+  expect(outcome).toMatchObject({ got: 'fail', end: 'complete', anomaly: 'not-converged' });
 });
 
 describe('a warm cluster', () => {

@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { nanosPerMs, sleep } from '../../src/base/time.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { convergence } from '../../src/check-catalogue/convergence/convergence.ts';
-import type { FinalReadsEnd } from '../../src/run/convergence-deadline.ts';
+import { OverloadEvidence } from '../../src/run/recovery/overload.ts';
 import { kafka } from '../../src/workloads/kafka/checker.ts';
 import { workloadByName } from '../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
@@ -39,7 +39,7 @@ type Store = (asked: { readonly node: string; readonly key: number; readonly ms:
 async function readFinally(
   store: Store,
   { keys = 1, freezes = [] as readonly number[], starved = null as string | null } = {},
-): Promise<History & { readonly ending: FinalReadsEnd }> {
+): Promise<History & { readonly stalled: boolean }> {
   const clock = new FakeClock();
   const path = join(folder, `${Math.random()}.jsonl`);
   const workload = workloadByName('lww-map');
@@ -66,7 +66,9 @@ async function readFinally(
     },
     [Symbol.asyncDispose]: async () => undefined,
   });
+  const evidence = new OverloadEvidence(clock, 10_000);
   const reading = readUntilAgreed({
+    recovery: { evidence, graceMs: () => 0, see: () => undefined },
     plan: { nodes, operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 },
     workload,
     open: { connect },
@@ -81,9 +83,9 @@ async function readFinally(
     await clock.until(ms);
     clock.freeze(12_000);
   }
-  const ending = await clock.run(reading);
+  await clock.run(reading);
   await recorder[Symbol.asyncDispose]();
-  return { ...readHistory(path), ending };
+  return { ...readHistory(path), stalled: evidence.isStalled };
 }
 
 test.each<[string, (ms: number) => ReturnType<Store>, string]>([
@@ -95,7 +97,7 @@ test.each<[string, (ms: number) => ReturnType<Store>, string]>([
 ])('on an overloaded host, a replica that %s', async (_, lagging, verdict) => {
   const starved = 'busy';
   const history = await readFinally(({ node, ms }) => (node === 'n3' ? lagging(ms) : { value: 99 }), { starved });
-  const record = recordOf(checkedBy(convergence, history), { starved, stalled: history.ending === 'stalled' });
+  const record = recordOf(checkedBy(convergence, history), { starved, stalled: history.stalled });
   expect(decideRun(record).got).toBe(verdict);
 });
 

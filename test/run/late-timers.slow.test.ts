@@ -1,7 +1,7 @@
 /** Recovery after a clock fault, in simulated time. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { graceForLateTimers } from '../../src/run/late-timers.ts';
+import { lateTimersMs } from '../../src/run/recovery/grace.ts';
 import { runStore } from '../broken-stores/run-store.ts';
 import { except, unavailable } from '../broken-stores/stores.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
@@ -11,7 +11,7 @@ test('the grace for drift is what the wall clock has gained', () => {
   fc.assert(
     fc.property(fc.integer({ min: 2, max: 3 }), fc.integer({ min: 1, max: 60_000 }), (rate, forMs) => {
       const plan = { schedule: [{ kind: 'drift', parameters: { rate }, beginMs: 500, endMs: 500 + forMs }] };
-      expect(graceForLateTimers({ plan, system }, { now: () => 0 })()).toBe((rate - 1) * forMs);
+      expect(lateTimersMs({ plan, system })).toBe((rate - 1) * forMs);
     }),
   );
 });
@@ -80,7 +80,7 @@ test('a run that is stopped during a stall is overdue only after the grace that 
       signal: stop.signal,
     });
     fc.pre(facts.interrupted);
-    const isOverdue = record.problems.some(({ code }) => code === 'not-ready');
+    const isOverdue = record.problems.some(({ kind, code }) => kind === 'violation' || code === 'not-ready');
     expect(isOverdue).toBe(expiry === 'monotonic' || stopMs === 12_000);
   });
   const examples = [

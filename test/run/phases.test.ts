@@ -5,20 +5,20 @@ import { mergeFacts } from '../../src/run/phases/phase.ts';
 test('lists accumulate in the order of the phases', () => {
   const facts = mergeFacts([
     { notes: ['start'] },
-    { errors: ['heal'], notReady: ['n1'], notes: ['heal'] },
-    { notReady: ['cluster'], stalled: true },
+    { errors: ['heal'], doubts: ['n1'], notes: ['heal'] },
+    { doubts: ['cluster'], stalled: true },
     { errors: ['proof'] },
   ]);
   expect(facts).toMatchObject({
     notes: ['start', 'heal'],
     errors: ['heal', 'proof'],
-    notReady: ['n1', 'cluster'],
+    doubts: ['n1', 'cluster'],
     stalled: true,
   });
 });
 
 test('optional lists are omitted when they are empty, as in stored runs', () => {
-  expect(mergeFacts([{ notes: [], notReady: [] }])).toStrictEqual({
+  expect(mergeFacts([{ notes: [], doubts: [] }])).toStrictEqual({
     errors: [],
     skipped: [],
     crashed: null,

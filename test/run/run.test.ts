@@ -67,6 +67,7 @@ describe('a run', () => {
     const given = options({ ...plan, liveness: 'waived' });
     const facts = await run({ ...given, system });
     expect(facts).toEqual({
+      recovery: ['nodes', 'cluster', 'final-reads'].map(name => expect.objectContaining({ name, state: 'met' })),
       servedFunctions: ['draw'],
       errors: [],
       crashed: null,

@@ -8,7 +8,6 @@ import { brokenStores, except, healthy, type Store, unavailable } from '../broke
 import { fuzzRuns } from '../fuzz-runs.ts';
 
 const usual = { workload: 'rw-kv', rate: 40, convergeWithin: undefined };
-const proved = { violationProved: AbortSignal.abort() };
 
 function secondsAfterHealing({ judgement: { phases, duration } }): number {
   return (duration - phases.find(({ name }) => name === 'heal').time) / 1e9;
@@ -61,11 +60,32 @@ describe('an audit does not wait again', () => {
   });
 });
 
-test('a proved violation ends the workload, and limits the time after healing', async () => {
-  const store = except(({ node }) => (node === 'n3' ? null : undefined));
-  const result = await runStore(store, { ...usual, timeLimit: '60s', running: proved });
-  expect(result.judgement.duration / 1e9).toBeLessThan(15);
-  expect(result.violations).toEqual([]);
+test('a proved violation ends the workload, but not the wait for a worse one', async () => {
+  const proved = new AbortController();
+  const store = reference => {
+    const respond = recovering(Infinity, 'behind')(reference);
+    return request => {
+      if (request.nowMs > 1_000) proved.abort();
+      return respond(request);
+    };
+  };
+  const result = await runStore(store, {
+    ...usual,
+    convergeWithin: '12s',
+    timeLimit: '60s',
+    running: { violationProved: proved.signal },
+  });
+  expect(result.judgement.phases.find(({ name }) => name === 'heal').time / 1e9).toBeLessThan(2);
+  expect(result.violations).toContain('not-converged');
+});
+
+test('a reported outage does not end the wait for replicas that also differ', async () => {
+  const store = except((request, { create }) => {
+    if (request.phase !== 'final-reads' || request.node === 'n1') return undefined;
+    return request.node === 'n2' ? null : create()(request.invocation);
+  });
+  const { violations } = await runStore(store, { ...usual, running: { brokenBefore: ['recovery'] } });
+  expect(violations).toContain('not-converged');
 });
 
 describe('the final reads', () => {

@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
 import { defaultPolicy, expectsPass } from '../../src/verdict/policy.ts';
-import { failedStart, outOfTime, overdueProblems, recordOf, uncheckedRun } from '../../src/verdict/problems.ts';
+import { failedStart, outOfTime, recordOf, uncheckedRun } from '../../src/verdict/problems.ts';
 import { abortedBy, withControls } from '../../src/verdict/record.ts';
 import { decideRun, leavesClusterUsable, mayRetry, shows } from '../../src/verdict/run.ts';
 import { parseThreshold } from '../../src/verdict/thresholds.ts';
@@ -174,16 +174,17 @@ describe('a run that has no checked history', () => {
     ],
   ])('%s', (_, record, got, exit) => expect(decideRun(record())).toMatchObject({ got, exit }));
 
+  const trouble = { words: 'n3 was silent', doubts: ['recovery'] };
+
   test.each([
-    [{ main: 0, 'final-reads': 20 }, 30, 0],
-    [{ main: 0, 'final-reads': 20 }, 31, 1],
-    [{ 'final-reads': 0, liveness: 11 }, 12, 1],
-    [{ 'final-reads': 0, liveness: 9 }, 18, 0],
-    [{ 'final-reads': 0, liveness: 1 }, 12, 1],
-  ])('with phases at %j s of %i s and a deadline of 10 s has %i problems', (starts, seconds, count) => {
-    const phases = Object.entries(starts).map(([name, time]) => ({ name, time: time * 1e9 }));
-    const overdue = overdueProblems({ phases, duration: seconds * 1e9 }, 10_000);
-    expect(overdue).toMatchObject(Array.from({ length: count }, () => ({ kind: 'undecided', code: 'not-ready' })));
+    ['nothing was wrong', {}, true, [], undefined],
+    ['the trouble had just begun', { trouble: { ...trouble, isLong: false } }, true, ['open'], ['recovery']],
+    ['it had lasted', { trouble: { ...trouble, isLong: true } }, true, ['not-ready'], ['recovery']],
+    ['a crash ended it', { trouble: { ...trouble, isLong: true } }, false, [], ['recovery']],
+    ['it had been reported', { trouble, endedBecause: 'why' }, false, ['cut-short'], ['recovery']],
+  ])('with a check that was open when %s', (_, check, interrupted, codes, inDoubt) => {
+    const record = recordOf(checked(), { interrupted, recovery: [{ name: 'probe', state: 'open', ...check }] });
+    expect([record.problems.map(({ code }) => code), record.inDoubt]).toEqual([codes, inDoubt]);
   });
 });
 

@@ -11,6 +11,7 @@ import type { Pool } from '../../orchestrator/pool/pool.ts';
 import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
 import { type GroupTries, setback } from '../../run/crash-states/chooser.ts';
 import type { PlannedRun } from '../../run/plan.ts';
+import { stopAfterMs } from '../ending.ts';
 
 export interface SearchOptions {
   readonly pool: Pick<Pool, 'run'>;
@@ -28,8 +29,6 @@ export interface SearchOptions {
   readonly onNotice: (sentence: string) => void;
 }
 
-/** As for episodes: a store has its usual time to converge after the end of the audit. */
-const stopAfterMs = 12_000;
 const leastForRecordingMs = 20_000;
 const leastTriesForRecording = 10;
 
@@ -142,8 +141,8 @@ export class Search implements Disposable {
     const { name } = this;
     const noNewRuns = isOwed ? this.discarding.signal : this.noNewRuns;
     const records = !planned.crashTrial?.recording;
-    // A state under way is finished, but a recording would come too late.
-    const discard = records ? noNewRuns : this.discarding.signal;
+    // A recording would come too late. A state under way is checked to its end, unless it only shrinks a finding.
+    const stop = records ? noNewRuns : this.discarding.signal;
     const purpose = { role, source: 'crash-states' };
     const each: PooledCase = {
       name,
@@ -152,7 +151,7 @@ export class Search implements Disposable {
       expect: null,
       sameHistoryAs: null,
       repeatsStarved: 'in-time',
-      discard,
+      ...(role === 'shrink' ? { discard: stop } : { wrapUp: stop }),
     };
     let turnAt = this.clock.now();
     const onTurn = (): void => {

@@ -101,6 +101,7 @@ async function runAudits(
     await audit.run({
       ...{ ...news, journal, signal, leftMs, pool: shown.pool, onNotice: shown.notice },
       noNewRuns,
+      bail: enough.signal,
       overtimeMs: () => Math.max(0, -(context.leftMs() ?? 0)),
       owesEpisode: audit !== each.audit,
       onOutcome(outcome) {

@@ -64,7 +64,7 @@ export async function withSurvey(
   const { subject, start, capabilitiesOf } = prepared;
   const { survey } = prepared.audit;
   if (survey.guessed.length === 0 || survey.facts) return announce(prepared.audit, context);
-  const signal = context.discard ? AbortSignal.any([context.signal, context.discard]) : context.signal;
+  const signal = context.overtime ? AbortSignal.any([context.signal, context.overtime]) : context.signal;
   try {
     const { pool } = context.shown;
     const mostBytes = allowedBytes(subject.base);
@@ -79,7 +79,7 @@ export async function withSurvey(
     say(lines.join('\n  '), context);
     return announce(audit, context);
   } catch (error) {
-    if (context.discard?.aborted) context.shown.notice(`the time ran out during the survey of ${subject.name}`);
+    if (context.overtime?.aborted) context.shown.notice(`the time ran out during the survey of ${subject.name}`);
     else giveUp(prepared, error, context);
     return null;
   }

@@ -30,7 +30,7 @@ export interface SessionRequest extends SessionFlags {
   readonly target: string | undefined;
   /** The flags with which an audit is resumed. */
   readonly resumable?: JsonObject;
-  /** How long after the end of `--for` the runs under way are stopped. @default they are not */
+  /** How long after the end of `--for` the runs under way are wrapped up at the latest. @default they are not */
   readonly overtimeMs?: number;
   readonly onOutcome?: ((outcome: CaseOutcome) => void) | undefined;
 }

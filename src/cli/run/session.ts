@@ -98,7 +98,7 @@ export class Session implements Disposable {
       stream: planned.stream,
       signal: this.interrupt.signal,
       noNewRuns: this.interrupt.signal,
-      discard: undefined,
+      overtime: undefined,
       leftMs: () => (request.for === undefined ? undefined : request.for - journal.spentMs()),
       onShown: notice => {
         this.showNotice = notice;
@@ -120,7 +120,7 @@ export class Session implements Disposable {
     const budget = signalAfter(this.clock, budgetMs);
     const overtime = signalAfter(this.clock, budgetMs && this.overtimeMs && budgetMs + this.overtimeMs);
     this.timers = [budget, overtime];
-    return { ...untimed, noNewRuns: AbortSignal.any([budget.signal, untimed.signal]), discard: overtime.signal };
+    return { ...untimed, noNewRuns: AbortSignal.any([budget.signal, untimed.signal]), overtime: overtime.signal };
   }
 
   /** With `--for`, the plans of bugs get a share of it first. A gate replays them last, when its own duration is known. */

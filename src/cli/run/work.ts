@@ -49,7 +49,7 @@ export interface ShownPlan extends PlannedCase {
   readonly request?: RunRequest;
 }
 
-export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'clock' | 'onNotice'>> {
+export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'clock' | 'onNotice' | 'discard'>> {
   readonly quiet: boolean;
   readonly verbose: boolean;
   /** For results. Progress goes to standard error. */

@@ -16,7 +16,7 @@ import { hasCue } from '../../fault/cue.ts';
 import { type FaultKind, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import { type ExpandOptions, scheduleOf } from '../../fault/schedule.ts';
-import { usualDeadlineMs } from '../../run/convergence-deadline.ts';
+import { usualDeadlineMs, usualLateDeadlineMs } from '../../run/recovery/allowances.ts';
 import { parseThreshold } from '../../verdict/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { restoredPlan } from '../../run/saved-password.ts';
@@ -146,7 +146,7 @@ function convergenceOf(
 ): Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs' | 'mayDiverge'> {
   const usualMs = declaredMs ?? usualDeadlineMs;
   if (request.convergeWithin === undefined && declaredMs === undefined)
-    return { convergenceDeadlineMs: usualMs, lateDeadlineMs: 60_000 };
+    return { convergenceDeadlineMs: usualMs, lateDeadlineMs: usualLateDeadlineMs };
   if (request.convergeWithin === 'never') return { convergenceDeadlineMs: usualMs, mayDiverge: true };
   return { convergenceDeadlineMs: duration(request, 'convergeWithin', usualMs) };
 }

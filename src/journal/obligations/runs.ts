@@ -17,7 +17,7 @@ export function settleCase(_: Obligation, { counted }: Progress): Settlement {
 
 /** It runs until it fails, or has passed as often as its file asks. */
 export function settleRegression({ subject = '', runs = 1 }: Obligation, { counted }: Progress): Settlement {
-  const passed = counted.filter(({ result }) => result.verdict === 'pass').length;
+  const passed = counted.filter(({ result, isCutShort }) => result.verdict === 'pass' && !isCutShort).length;
   if (passed >= runs || counted.some(each => each.result.verdict === 'fail' || hasSignature(each, subject))) return met;
   const trouble = counted.find(({ result, role }) => role !== 'skipped' && !isRoutine(result.verdict));
   if (trouble)

@@ -53,7 +53,7 @@ export async function attemptMix(planned: PlannedRun, given: MixOptions): Promis
   const main = groups.at(-groupsIn(planned).length);
   const attempts: PlannedAttempt[] = [];
   for (const group of groups) {
-    if (options.signal?.aborted && group !== main) continue;
+    if ((options.signal?.aborted || options.wrapUp?.aborted) && group !== main) continue;
     // An idle cluster would hold on to its fixed addresses.
     const isKept =
       group !== groups.at(-1) || (options.cluster !== undefined && !mustRunAlone(planned) && !changesCluster(planned));

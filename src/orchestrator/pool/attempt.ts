@@ -29,6 +29,7 @@ export interface Round {
 export interface Place extends Required<Pick<MixOptions, 'out' | 'bail' | 'signal' | 'onNotice'>> {
   readonly journal: JournalWriter | undefined;
   readonly discard: AbortSignal;
+  readonly overtime: AbortSignal | undefined;
   readonly job: WarmCluster;
   readonly clock: Clock;
   readonly meter: LoadMeter;
@@ -116,10 +117,11 @@ async function settingOf(each: PooledCase, round: Round, place: Place): Promise<
 
 async function onJob(
   each: PooledCase,
-  { planned, wrapUp }: Round,
+  { planned, wrapUp: own }: Round,
   { options, place }: { readonly options: MixOptions; readonly place: Place },
 ): Promise<Setting> {
-  const { job, meter, running } = place;
+  const { job, meter, running, overtime } = place;
+  const wrapUp = own && overtime ? AbortSignal.any([own, overtime]) : (own ?? overtime);
   const before = meter.sample();
   let waitBegan = before;
   let isCutShort = false;

@@ -30,6 +30,8 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
   readonly signal: AbortSignal;
   /** Once it is aborted, every run is stopped, and counts only if it has found something. @default never */
   readonly discard?: AbortSignal | undefined;
+  /** Once it is aborted, every run is wrapped up, and none is tried again. @default never */
+  readonly overtime?: AbortSignal | undefined;
   /** How many runs stand side by side. @default as many as processors and memory allow */
   readonly jobs?: number | undefined;
   /** How often a run is tried again after an error of the harness or the host. @default 0 */
@@ -117,7 +119,8 @@ export class Pool implements AsyncDisposable {
       if (next === null) break;
       outcome = outcome ? withRetries(outcome, { retried: round.replaces, next }) : next;
       const isInTime = !noNewRuns.aborted;
-      const retry: Retry | null = place.signal.aborted ? null : await retries.take(outcome, { wasStarved, isInTime });
+      const isOver = place.signal.aborted || place.overtime?.aborted;
+      const retry: Retry | null = isOver ? null : await retries.take(outcome, { wasStarved, isInTime });
       if (!retry) break;
       this.noteRetry(each, retry, job);
       round = retry;
@@ -179,23 +182,36 @@ export class Pool implements AsyncDisposable {
 
   /** Disposing of it frees the job. */
   private placeFor(each: PooledCase, job: WarmCluster): Place & Disposable {
-    const { out, journal, bail = false, onNotice = () => undefined } = this.options;
+    const { out, journal, overtime, bail = false, onNotice = () => undefined } = this.options;
     const { clock, meter, running } = this;
     const tooLate = new AbortController();
     const onWrapUp = (): void => {
       const hasBegun = running.get(each) === null;
       if (!hasBegun) tooLate.abort();
     };
-    each.wrapUp?.addEventListener('abort', onWrapUp);
+    for (const one of [each.wrapUp, overtime]) one?.addEventListener('abort', onWrapUp);
     const discard = AbortSignal.any(
       [tooLate.signal, each.discard, this.options.discard].filter(one => one !== undefined),
     );
     const signal = AbortSignal.any([this.options.signal, discard]);
     const leave = (): void => {
-      each.wrapUp?.removeEventListener('abort', onWrapUp);
+      for (const one of [each.wrapUp, overtime]) one?.removeEventListener('abort', onWrapUp);
       this.release(each, job);
     };
-    return { out, journal, bail, onNotice, signal, discard, job, clock, meter, running, [Symbol.dispose]: leave };
+    return {
+      out,
+      journal,
+      bail,
+      onNotice,
+      signal,
+      discard,
+      overtime,
+      job,
+      clock,
+      meter,
+      running,
+      [Symbol.dispose]: leave,
+    };
   }
 
   private noteRetry({ name }: PooledCase, { cause, replaces }: Retry, job: WarmCluster): void {

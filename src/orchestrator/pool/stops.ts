@@ -7,6 +7,6 @@ export interface Stops {
   readonly noNewRuns: AbortSignal;
   /** A run ends its main phase, and is checked as usual. If it is still starting, it is discarded. */
   readonly wrapUp: AbortSignal;
-  /** A run is stopped, and counts only if it has found something. */
+  /** A run is stopped, and counts only if it has found something. No budget does this to a run that could still fail a passing command. */
   readonly discard: AbortSignal;
 }

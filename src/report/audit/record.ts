@@ -82,7 +82,10 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     ...findingsIn(standings, entriesOfType(journal, 'shrunk')),
     inconclusive: standings
       .filter(
-        ({ excuse, verdict, isDead }) => excuse === null && !isConclusive(verdict) && (isDead || !isRoutine(verdict)),
+        ({ excuse, verdict, isDead, execution }) =>
+          excuse === null &&
+          !isConclusive(verdict) &&
+          (isDead || !isRoutine(verdict) || execution.contradicted.length > 0),
       )
       .flatMap(({ execution }) => (isConclusive(execution.result.verdict) ? [] : listed(execution))),
     repeated: excused('replaced').map(listed),

@@ -19,7 +19,7 @@ import type { System } from '../../system/system.ts';
 import type { RunFacts } from '../facts.ts';
 import { SharedFaults } from '../mix/shared-faults.ts';
 import { finalReads } from '../phases/final-reads.ts';
-import { type Healed, heal } from '../phases/heal.ts';
+import { type Healing, heal } from '../phases/heal.ts';
 import { checkLiveness } from '../phases/liveness.ts';
 import { loadData } from '../phases/load-data.ts';
 import type { PhaseResult, StartedRun } from '../phases/phase.ts';
@@ -29,7 +29,6 @@ import { amendHistory, stop, type Stopped } from '../phases/stop.ts';
 import type { RunningFaults } from '../phases/workload.ts';
 import { startRecording } from '../recording.ts';
 import type { RunOptions } from '../run-options.ts';
-import { WaitBudget } from '../wait-budget.ts';
 import { explain } from './explanation.ts';
 import { copyPrefix, type Prefix } from './history-prefix.ts';
 import { givenState, type Prepared, recordedState } from './prepare.ts';
@@ -93,15 +92,16 @@ async function check(
   const notReady = restart && (await restartFrom(restart));
   run.recorder.fault('end', fault);
   await using faults = watchRoles(run);
-  const healed = withTrouble(await heal(run, faults), 'healed' in prepared ? prepared.healed : null, notReady);
+  const healed = await heal(run, faults, own =>
+    withTrouble(own, 'healed' in prepared ? prepared.healed : null, notReady),
+  );
   const settled = await settle(run, healed);
   if (restart?.recordsRecovery && !settled.isSkipped && !run.signal.aborted) {
     const recovery = await finishRecovery(restart);
     if (recovery) present(run.crashTrial).recovery = recovery;
   }
-  using budget = new WaitBudget(run, healed.graceMs);
-  const reads = await finalReads(run, { data, workload, healed, settled, budget });
-  const liveness = await checkLiveness(run, { rehearsal, workload, healed, reads, budget });
+  const reads = await finalReads(run, { data, workload, healed, settled });
+  const liveness = await checkLiveness(run, { rehearsal, workload, healed, reads });
   const phases = [started, healed, reads, liveness, factsOf(prepared)];
   onStopped(await stop(run, { faults, healed, phases }));
   run.misconfiguration.signal.throwIfAborted();
@@ -167,9 +167,9 @@ function watchRoles(run: StartedRun): RunningFaults {
 }
 
 /** Adds what the recording could not heal, and the nodes that did not start from the state. */
-function withTrouble(own: Healed, recorded: Healed | null, notReady: string | null): Healed {
-  if (recorded) return { ...recorded, graceMs: own.graceMs, facts: { ...recorded.facts, skipped: [] } };
-  return notReady === null ? own : { ...own, isHealed: false, facts: { ...own.facts, notReady: [notReady] } };
+function withTrouble(own: Healing, recorded: Healing | null, notReady: string | null): Healing {
+  if (recorded) return { ...recorded, facts: { ...recorded.facts, skipped: [] } };
+  return notReady === null ? own : { ...own, isHealed: false, notReady: [notReady] };
 }
 
 function factsOf(prepared: Prepared | Unrecorded): PhaseResult {

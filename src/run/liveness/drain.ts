@@ -18,6 +18,7 @@ export interface DrainOptions {
   readonly nodes: readonly NodeName[];
   readonly firstProcess: ProcessId;
   readonly deadlineMs: number;
+  readonly onAttempt?: (hasProgressed: boolean) => void;
 }
 
 /** After an attempt without progress. */
@@ -25,7 +26,8 @@ const pauseMs = 100;
 /** After so many failures without progress, the next node is asked. However short the deadline, each node gets these attempts. */
 const mostFailures = 3;
 
-export async function runDrain(stage: Stage, { drain, nodes, firstProcess, deadlineMs }: DrainOptions): Promise<void> {
+export async function runDrain(stage: Stage, options: DrainOptions): Promise<void> {
+  const { drain, nodes, firstProcess, deadlineMs, onAttempt } = options;
   const { plan, signal } = stage;
   let idle = { attempts: 0, waitedMs: 0 };
   let [calledAt, restsUntil]: [Nanos, Nanos] = [0, 0];
@@ -35,7 +37,9 @@ export async function runDrain(stage: Stage, { drain, nodes, firstProcess, deadl
 
   function take(completion: CompletionEvent): void {
     if (completion.type !== 'ok') failures++;
-    if (drain.take(completion)) {
+    const hasProgressed = drain.take(completion);
+    onAttempt?.(hasProgressed);
+    if (hasProgressed) {
       idle = { attempts: 0, waitedMs: 0 };
       failures = 0;
       return;

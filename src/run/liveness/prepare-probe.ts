@@ -11,9 +11,9 @@ import { passedOn } from '../rehearsal/passed.ts';
 import { rehearsalRead } from '../rehearsal/stage.ts';
 import { damagedIn } from '../damaged.ts';
 import { notConnected } from '../interpreter/connection.ts';
-import type { GraceMs } from '../late-timers.ts';
 import type { PlannedRun } from '../plan.ts';
-import type { Promptness } from '../promptness.ts';
+import { allowanceMs } from '../recovery/allowances.ts';
+import type { Recovery } from '../recovery/recovery.ts';
 import type { Asker } from '../self-test/asker.ts';
 import type { Stage } from '../stage.ts';
 import type { Activity } from './activity.ts';
@@ -29,29 +29,38 @@ export interface ProbeContext extends Stage, Pick<PlannedRun, 'system'> {
   readonly readFunctions: readonly string[];
   /** Whether the final reads agreed before their deadline. */
   readonly agreed: boolean;
-  readonly graceMs: GraceMs;
+  readonly recovery: Recovery;
   readonly asker: Asker;
   readonly rehearsal: { readonly hasWritten: boolean };
 }
 
+const stuckBacklog = {
+  symptoms: ['rejected-write', 'missing-data'],
+  words: 'the backlog could not be consumed',
+} as const;
+
 /** Consumes what the workload left behind, which would hide a new write. */
 export async function drainBacklog(context: ProbeContext): Promise<void> {
-  const { plan, workload, activity } = context;
+  const { plan, workload, activity, recovery } = context;
   const last = latestOf([...activity.lastSuccess.values()]);
   if (last === undefined) return;
   const drain = workload.drain?.() ?? activity.backlog?.drain();
   if (!drain) return;
-  await runDrain(context, {
-    drain,
-    nodes: startingWith(last.node, plan.nodes),
-    firstProcess: activity.nextProcess,
-    deadlineMs: Math.max(deadlines(context).writeDeadlineMs, drain.leastDeadlineMs ?? 0),
+  await recovery.until('drain', async () => {
+    await runDrain(context, {
+      drain,
+      nodes: startingWith(last.node, plan.nodes),
+      firstProcess: activity.nextProcess,
+      deadlineMs: Math.max(deadlines(context).writeDeadlineMs, drain.leastDeadlineMs ?? 0),
+      onAttempt: hasProgressed => recovery.see(hasProgressed ? null : stuckBacklog),
+    });
+    return { isMet: drain.next() === null };
   });
 }
 
 /** Null if no write ever succeeded. */
-export function prepareProbe(context: ProbeContext, promptness: Promptness): PreparedProbe | null {
-  const { plan, asker, activity, generator, readFunctions, clock, signal } = context;
+export function prepareProbe(context: ProbeContext): PreparedProbe | null {
+  const { plan, asker, activity, generator, readFunctions, recovery, clock, signal } = context;
   const declared = declaredProbe(context);
   // A custom workload that only reads is probed with its reads.
   const onlyReads = !declared && [...activity.invoked].every(f => f !== 'txn' && readFunctions.includes(f));
@@ -73,10 +82,14 @@ export function prepareProbe(context: ProbeContext, promptness: Promptness): Pre
     readers: servingNodes(context, isShared),
     // Where the workload also reads, a node that served clients may be a read-only replica.
     writers: readFunctions.length === 0 && activity.finalReaders.size === 0 ? servingNodes(context, false) : [],
-    send(node, invocation) {
+    async send(node, invocation) {
       activity.earlier.seeLate(invocation);
-      return promptness.time(node, send(asker, node, invocation));
+      const sentAt = clock.now();
+      const completion = await send(asker, node, invocation);
+      recovery.evidence.seeResponse(node, completion, sentAt);
+      return completion;
     },
+    onRound: unmet => recovery.see(unmet === null ? null : { symptoms: ['rejected-write'], words: unmet }),
     fresh: () => ++fresh,
     // A borrowed probe does not know what the final reads of the workload return.
     settled: isShared && context.agreed && probe === context.workload.probe ? activity.lastFinalResult : undefined,
@@ -114,12 +127,12 @@ function startingWith(first: NodeName | null, nodes: readonly NodeName[]): reado
  * deadline get no second write.
  */
 function deadlines(context: ProbeContext): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
-  const { convergenceDeadlineMs: unitMs } = context.plan;
-  const firstMs = context.graceMs() + unitMs;
+  const { plan, recovery } = context;
+  const firstMs = recovery.allowanceMs('invisible-write');
   const wasSilent = !context.agreed && context.activity.finalReaders.size === 0;
   return {
-    writeDeadlineMs: wasSilent ? firstMs : firstMs + 2 * unitMs,
-    checkDeadlinesMs: context.agreed ? [firstMs, 2 * unitMs] : [firstMs],
+    writeDeadlineMs: recovery.allowanceMs(wasSilent ? 'second-look' : 'rejected-write'),
+    checkDeadlinesMs: context.agreed ? [firstMs, allowanceMs(plan, 'invisible-second-write')] : [firstMs],
   };
 }
 

@@ -11,6 +11,8 @@ export interface ProbeStoreOptions {
   readonly recorder: { phase(name: PhaseName): unknown };
   /** Called only if the store is to be probed. Returns null if no write ever succeeded. */
   readonly prepare: () => PreparedProbe | null | Promise<PreparedProbe | null>;
+  /** Surrounds the requests of the probe. @default it only makes them */
+  readonly check?: (attempt: () => Promise<LivenessRecord>) => Promise<LivenessRecord>;
 }
 
 export interface PreparedProbe {
@@ -27,7 +29,7 @@ export interface ProbedStore {
 }
 
 export async function probeStore(options: ProbeStoreOptions): Promise<ProbedStore> {
-  const { readFunctions } = options;
+  const { readFunctions, check = attempt => attempt() } = options;
   const notProbed = (status: LivenessRecord['status']): ProbedStore => ({
     record: { status, readFunctions, ...noObservations },
     probing: null,
@@ -39,7 +41,10 @@ export async function probeStore(options: ProbeStoreOptions): Promise<ProbedStor
   if (prepared === null) return notProbed('never-wrote');
 
   const { options: probing, earlierWrites } = prepared;
-  const observations = await runProbe(probing);
-  const repeated = earlierWrites ? await probeEarlierWrites(probing, observations, earlierWrites) : {};
-  return { record: { status: 'probed', readFunctions, ...observations, ...repeated }, probing };
+  const record = await check(async () => {
+    const observations = await runProbe(probing);
+    const repeated = earlierWrites ? await probeEarlierWrites(probing, observations, earlierWrites) : {};
+    return { status: 'probed', readFunctions, ...observations, ...repeated };
+  });
+  return { record, probing };
 }

@@ -17,6 +17,7 @@ import type { Cluster } from '../../runtime/cluster.ts';
 import { damagedIn } from '../damaged.ts';
 import { deadlines, endDeadlineMs } from '../nemesis/heal.ts';
 import { awaitSettled } from '../phases/settle.ts';
+import { allowanceMs } from '../recovery/allowances.ts';
 import type { Stage } from '../stage.ts';
 import type { Leaders } from './leaders.ts';
 
@@ -64,7 +65,7 @@ export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> 
   const turns: Turn[] = [];
   for (const nodes of quorumGroups(open.cluster)) turns.push(...(await proveGroup(options, nodes, basis)));
   if (turns.every(({ result }) => result !== 'ok')) fragile.add(open.cluster);
-  await awaitSettled(options, plan.convergenceDeadlineMs);
+  await awaitSettled(options, allowanceMs(plan, 'unsettled'));
   return { basis, turns };
 }
 
@@ -163,7 +164,7 @@ async function takeTurn(
   const previous = turns.at(-1);
   if (previous) await awaitRejoin(options, previous.paused);
   if (options.signal.aborted) return null;
-  const deadlineMs = (canFail ? 3 : 1) * options.plan.convergenceDeadlineMs;
+  const deadlineMs = allowanceMs(options.plan, canFail ? 'rejected-write' : 'second-look');
   const outcome = await whilePaused(options, paused, async () => {
     const probed = await probeWithout(options, paused, deadlineMs);
     if (probed.result === 'ok' && hidesFollowers(options)) await noteLeader(options, needed);
@@ -200,7 +201,7 @@ function minoritiesOf(nodes: readonly NodeName[], leader: NodeName | undefined):
 /** Waits until the store is formed and these nodes show a new write. If they never do, the next turn shows whether that matters. */
 async function awaitRejoin(options: QuorumOptions, resumed: readonly NodeName[]): Promise<void> {
   const { plan, probing } = options;
-  const deadlineMs = plan.convergenceDeadlineMs;
+  const deadlineMs = allowanceMs(plan, 'second-look');
   await awaitSettled(options, deadlineMs);
   await runProbe({
     ...probing,

@@ -6,7 +6,6 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
-import { clockClaims } from '../late-timers.ts';
 import { Ledger } from '../nemesis/ledger.ts';
 import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
 import { hasCue } from '../../fault/cue.ts';
@@ -14,6 +13,8 @@ import { slackOf } from '../nemesis/schedule-time.ts';
 import { leaderCandidates } from '../nemesis/scopes.ts';
 import { StoreWatch } from '../nemesis/store-watch.ts';
 import { replicaOf } from '../own-copies.ts';
+import { allowanceMs } from '../recovery/allowances.ts';
+import { clockClaims } from '../recovery/grace.ts';
 import { Roles } from '../roles.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { Stage } from '../stage.ts';
@@ -55,7 +56,7 @@ export class SharedFaults {
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         // If the store is only slow, an audit goes on with its next episode. A run has no other, so it waits until its end.
-        outageLimitMs: first.isExploratory ? plan.convergenceDeadlineMs : plan.timeLimitMs + slackOf(plan),
+        outageLimitMs: first.isExploratory ? allowanceMs(plan, 'second-look') : plan.timeLimitMs + slackOf(plan),
         ownKinds: first.faults,
         claims: clockClaims(first),
         cluster: open.cluster,

@@ -1,21 +1,17 @@
 /** Final reads: every node is read until the replicas agree. A test template runs its last command. */
 import { enumerate } from '../../base/text.ts';
 import { crashAimOf } from '../../fault/kinds/crash-state.ts';
-import type { FinalReadsEnd } from '../convergence-deadline.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
 import { endingOf } from '../endings.ts';
-import type { RunFacts } from '../facts.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { OwnCopies, type UnreadCopy } from '../own-copies.ts';
-import { Promptness } from '../promptness.ts';
 import { readBack } from '../read-back.ts';
 import { readUntilAgreed } from '../read-until-agreed.ts';
 import { threadsPerNode } from '../send-all.ts';
-import type { WaitBudget } from '../wait-budget.ts';
 import type { Healed } from './heal.ts';
 import type { LoadedData } from './load-data.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
-import { neverSettled, type Settled } from './settle.ts';
+import { type Settled, settleAgain } from './settle.ts';
 import type { WorkloadResult } from './workload.ts';
 
 export interface FinalReads extends PhaseResult {
@@ -28,12 +24,12 @@ interface Inputs {
   readonly workload: WorkloadResult | null;
   readonly healed: Healed;
   readonly settled: Settled;
-  readonly budget: WaitBudget;
 }
 
 export async function finalReads(started: StartedRun, inputs: Inputs): Promise<FinalReads> {
-  const { healed, settled, budget } = inputs;
-  const run = { ...started, signal: budget.signal };
+  const { healed, settled } = inputs;
+  const { recovery } = healed;
+  const run = { ...started, signal: recovery.signal };
   if (settled.isSkipped) return { agreed: false, facts: trafficOf(run) };
 
   const ownCopies = new OwnCopies({
@@ -42,32 +38,31 @@ export async function finalReads(started: StartedRun, inputs: Inputs): Promise<F
     signal: run.signal,
     deadlineMs: deadlines.askMs,
   });
-  const { end, ...evidence } = await readEveryNode(run, inputs, ownCopies);
-  const agreed = end === 'agreed';
+  const { isMet: agreed } = await recovery.until('final-reads', () => readEveryNode(run, inputs, ownCopies));
   if (!agreed && !run.signal.aborted) run.misconfiguration.requireLogins(damagedIn(run));
-  // A drain precedes the liveness probe, and its checkers need all of it too.
-  if (!run.workload.drain && !run.activity.backlog) budget.noteFinalReads();
-  const isUnsettled = agreed && settled.missing !== null;
-  const notReady = isUnsettled ? await budget.forRecovery(() => neverSettled(run, healed.graceMs)) : [];
+  if (agreed && settled.missing !== null) await settleAgain(run, recovery);
   await run.tests?.last();
   const unread = run.signal.aborted ? {} : factsOfUnread(ownCopies.unread);
-  return { agreed, facts: { notReady, ...unread, ...evidence, ...trafficOf(run) } };
+  return { agreed, facts: { ...unread, ...trafficOf(run) } };
 }
 
 async function readEveryNode(
   run: StartedRun,
-  { data, workload, healed, budget }: Inputs,
+  { data, workload, healed }: Inputs,
   ownCopies: OwnCopies,
-): Promise<{ readonly end: FinalReadsEnd } & Pick<RunFacts, 'stalled' | 'stuck'>> {
-  const { keys, nextProcess } = await readBack(run, {
-    keys: workload?.keys ?? [],
-    inventory: workload?.inventory,
-    cold: data.cold,
-    nextProcess: workload?.nextProcess ?? data.nextProcess,
-  });
+): Promise<{ readonly isMet: boolean }> {
+  const { recovery } = healed;
+  const { keys, nextProcess } = await readBack(
+    { ...run, recovery },
+    {
+      keys: workload?.keys ?? [],
+      inventory: workload?.inventory,
+      cold: data.cold,
+      nextProcess: workload?.nextProcess ?? data.nextProcess,
+    },
+  );
   const damaged = damagedIn(run);
-  const { nodes, convergenceDeadlineMs } = run.plan;
-  const promptness = new Promptness(run.clock, convergenceDeadlineMs);
+  const { nodes } = run.plan;
   const end = await readUntilAgreed({
     ...run,
     // A search tries hundreds of crash states.
@@ -79,9 +74,7 @@ async function readEveryNode(
     accounts: workload?.accounts ?? null,
     firstProcess: nextProcess,
     threadsPerNode: reads => threadsPerNode(run, nodes, reads * nodes.length),
-    promptness,
-    onOverdue: guarantee => budget.noteOverdue(guarantee),
-    graceMs: healed.graceMs,
+    recovery,
     async recordCopies() {
       const round = await ownCopies.read(nodes, damaged);
       for (const [node, state] of round.copies) run.recorder.replica(node, state);
@@ -90,10 +83,7 @@ async function readEveryNode(
     // A damaged node that still runs is waited for until the deadline, because it may yet return wrong data.
     excusedNodes: async isOverdue => (isOverdue ? damaged : await stoppedByDamage(run)),
   });
-  if (end === 'agreed' || run.signal.aborted) return { end };
-  // The last response of a stuck node may be the one that differs.
-  const isStalled = end === 'stalled' || promptness.hasStuckNode;
-  return { end, ...(isStalled && { stalled: true }), ...(promptness.isStuck && { stuck: true }) };
+  return { isMet: end === 'agreed' };
 }
 
 /** An audit lists each different caveat, so the errors, which vary, are only in the notes of the run. */

@@ -1,34 +1,48 @@
-/** Heal: undoes every fault, and lets the remaining spares join. One run does this for all of a mix. */
+/** Heal: undoes every fault, and lets the remaining spares join. One run does this for all of a mix. The recovery of each begins then. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { heldFunctions } from '../../fault/kinds/hold.ts';
 import type { RunFacts } from '../facts.ts';
-import { type GraceMs, graceForLateTimers } from '../late-timers.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
 import { savePoints } from '../nemesis/points.ts';
+import { awaitRetransmissions } from '../recovery/grace.ts';
+import { Recovery } from '../recovery/recovery.ts';
 import { joinSpares } from '../spares.ts';
-import { awaitRetransmissions } from '../tcp-backoff.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 import type { RunningFaults } from './workload.ts';
 
-export interface Healed extends PhaseResult {
+export interface Healing extends PhaseResult {
   /** Whether every fault was undone, and every node has recovered. */
   readonly isHealed: boolean;
-  readonly graceMs: GraceMs;
+  /** Describes each node that did not. */
+  readonly notReady: readonly string[];
   readonly backoffMs: number;
+}
+
+export interface Healed extends Healing {
+  readonly recovery: Recovery;
 }
 
 const notableBackoffMs = 2_000;
 const outageCaveat = 'the last faults were omitted, because the store served nothing although no fault was active';
 
-type Healing = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>> & { backoffMs: number };
+type Repairs = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>> & { backoffMs: number };
 
-export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise<Healed> {
+/** `amend` adds what went wrong before the faults of this run. */
+export async function heal(
+  run: StartedRun,
+  faults: RunningFaults,
+  amend = (own: Healing): Healing => own,
+): Promise<Healed> {
+  const healing = amend(await undoFaults(run, faults));
+  return { ...healing, recovery: new Recovery(run, healing.notReady) };
+}
+
+async function undoFaults(run: StartedRun, { nemesis }: RunningFaults): Promise<Healing> {
   run.recorder.phase('heal');
   const { errors, notReady, skipped, unended, backoffMs } = await run.mix.together(run, all => {
     const active = all.find(each => !each.signal.aborted);
     return healCluster(active ?? run, nemesis);
   });
-  const graceMs = graceForLateTimers(run, run.clock);
 
   const notes = unended.map(fault => `fault #${fault.id} (${fault.kind}): ${fault.description} (${fault.evidence})`);
   const pointNotes = await savePoints(run, nemesis.chosen);
@@ -38,11 +52,10 @@ export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise
   const outage = nemesis.cues.endedInOutage && { caveats: [outageCaveat] };
   return {
     isHealed: errors.length === 0 && notReady.length === 0,
-    graceMs,
+    notReady,
     backoffMs,
     facts: {
       errors,
-      notReady,
       skipped,
       notes,
       ...outage,
@@ -52,7 +65,7 @@ export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise
   };
 }
 
-async function healCluster(run: StartedRun, nemesis: RunningNemesis): Promise<Healing> {
+async function healCluster(run: StartedRun, nemesis: RunningNemesis): Promise<Repairs> {
   await nemesis.heal();
   const hasRecovered = nemesis.errors.length === 0 && nemesis.notReady.length === 0;
   const backoffMs = hasRecovered ? await awaitRetransmissions(run) : 0;

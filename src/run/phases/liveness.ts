@@ -4,6 +4,7 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
+import { checkQuorum } from '../../checker/quorum.ts';
 import { messageOf } from '../../client/client.ts';
 import { hasCue } from '../../fault/cue.ts';
 import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
@@ -22,9 +23,8 @@ import {
   quorumGroups,
   type SharedProof,
 } from '../liveness/quorum.ts';
-import { Promptness } from '../promptness.ts';
+import type { Recovery } from '../recovery/recovery.ts';
 import { Asker, type Attempt } from '../self-test/asker.ts';
-import type { WaitBudget } from '../wait-budget.ts';
 import type { Rehearsal } from './rehearsal.ts';
 import type { FinalReads } from './final-reads.ts';
 import type { Healed } from './heal.ts';
@@ -36,12 +36,10 @@ interface Inputs {
   readonly workload: WorkloadResult | null;
   readonly healed: Healed;
   readonly reads: FinalReads;
-  readonly budget: WaitBudget;
 }
 
 interface Probed {
   readonly record: LivenessRecord;
-  readonly isStuck: boolean;
   /** Null unless this run can make the quorum proof. */
   readonly prover: Prover | null;
 }
@@ -68,8 +66,7 @@ interface Proof {
  * leaves no record.
  */
 export async function checkLiveness(started: StartedRun, inputs: Inputs): Promise<PhaseResult> {
-  const { budget } = inputs;
-  const run = { ...started, signal: budget.signal };
+  const run = { ...started, signal: inputs.healed.recovery.signal };
   const { plan, open, recorder, activity, clock, signal } = run;
   const lastAttempts = new Map<NodeName, Attempt>();
   await using asker = new Asker({
@@ -85,18 +82,13 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
       activity.leaders.seeResponse(attempt.completion);
     },
   });
-  const probed = await budget.forRecovery(() => probe(run, inputs, asker));
+  const probed = await probe(run, inputs, asker);
   if (probed) await requireRehearsal(run, { record: probed.record, lastAttempts: [...lastAttempts.values()], asker });
   const wasInterrupted = signal.aborted;
   const { latest: leader } = activity.leaders;
-  // The quorum proof has deadlines of its own, and this run may now wait for others.
-  budget.close();
   // Checking a history blocks the thread, and pausing nodes would disturb the final reads of other workloads.
   const proof = await run.mix.together(probed?.prover ?? null, proveOnce);
-  if (probed === null) return { facts: {} };
-  const hadRecovered = signal.aborted && !wasInterrupted && inputs.reads.agreed && hasPassed(probed.record);
-  const facts = { ...(probed.isStuck && { stuck: true }), ...(hadRecovered && { hadRecovered }) };
-  if (wasInterrupted) return { facts };
+  if (probed === null || wasInterrupted) return { facts: {} };
 
   const { record } = probed;
   const led = [leader, ...(proof?.shown ?? [])];
@@ -105,7 +97,7 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
   if (own) {
     if (!signal.aborted) recorder.liveness('quorum' in own ? { ...record, quorum: own.quorum } : record);
     const gaps = showsEachReplica(run) ? { caveats: unseen } : { notes: unseen };
-    return { facts: { ...facts, ...gaps, errors: 'error' in own ? [own.error] : [] } };
+    return { facts: { ...gaps, errors: 'error' in own ? [own.error] : [] } };
   }
   if (proof === undefined && plan.quorum === 'required') {
     const skipped = 'that takes replicas that agree, and a workload whose writes every node shows';
@@ -114,7 +106,7 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
     recorder.liveness(record);
   }
   // An audit lists the caveats of all its episodes, and another episode may make the proof.
-  return { facts: { ...facts, notes: unseen } };
+  return { facts: { notes: unseen } };
 }
 
 /** Each turn costs an election, so an audit leaves them to its long episodes of elections. */
@@ -134,12 +126,11 @@ function unseenFollowers({ open, activity }: StartedRun, led: readonly (NodeName
 async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Probed | null> {
   const { rehearsal, workload, healed, reads } = inputs;
   if (workload === null || run.signal.aborted) return null;
-  const { plan, recorder, clock } = run;
-  const { isHealed, graceMs } = healed;
+  const { plan, recorder } = run;
+  const { isHealed, recovery } = healed;
   const { agreed } = reads;
   const readFunctions = readFunctionsOf(run.workload, workload.keys);
-  const context = { ...run, generator: workload.generator, readFunctions, agreed, graceMs, asker, rehearsal };
-  let promptness: Promptness | undefined;
+  const context = { ...run, generator: workload.generator, readFunctions, agreed, recovery, asker, rehearsal };
   const probed = await probeStore({
     mode: plan.liveness,
     isHealed,
@@ -147,15 +138,17 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
     recorder,
     async prepare() {
       await drainBacklog(context);
-      promptness = new Promptness(clock, plan.convergenceDeadlineMs);
-      return prepareProbe(context, promptness);
+      return prepareProbe(context);
+    },
+    async check(attempt) {
+      const checked = await recovery.until('probe', async () => {
+        const record = await attempt();
+        return { record, isMet: hasPassed(record) };
+      });
+      return checked.record;
     },
   });
-  return {
-    record: probed.record,
-    isStuck: promptness?.isStuck ?? false,
-    prover: agreed ? proverOf(run, probed) : null,
-  };
+  return { record: probed.record, prover: agreed ? proverOf(run, probed, recovery) : null };
 }
 
 /** Ends the run if the probe has failed, and could not have passed without faults either. */
@@ -170,11 +163,11 @@ async function requireRehearsal(run: StartedRun, probed: FailedProbe): Promise<v
 }
 
 /** Only a store that works with all its nodes is tried with fewer. */
-function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | null {
+function proverOf(run: StartedRun, { record, probing }: ProbedStore, recovery: Recovery): Prover | null {
   const { plan, workload, open, activity, signal } = run;
   const { leaders } = activity;
   if (probing === null || record.visibility !== 'every-node' || signal.aborted) return null;
-  // A run that is out of time would be stopped during the proof, and lose its result. One that has failed needs none.
+  // The proof injects further faults, so it ends with the budget. A run that has failed needs none.
   const hasTime = !run.wrapUp?.aborted && !run.violationProved?.aborted && !run.brokenBefore?.includes('recovery');
   const isWanted =
     plan.quorum === 'required' ||
@@ -187,8 +180,14 @@ function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | n
     earlier: { probing, checks: isExcused ? [] : checks },
     isExcused,
     isPreferred: checks.length > 0 && !workload.functions.includes('delete'),
-    prove: (earlier, shown) =>
-      proveQuorum({ ...run, probing, earlier, leaders, shown, showsEachReplica: showsEachReplica(run) }),
+    async prove(earlier, shown) {
+      const options = { ...run, probing, earlier, leaders, shown, showsEachReplica: showsEachReplica(run) };
+      const checked = await recovery.until('quorum', async () => {
+        const proof = await proveQuorum(options);
+        return { proof, isMet: checkQuorum(proof).status !== 'broken' };
+      });
+      return checked.proof;
+    },
   };
 }
 

@@ -37,13 +37,13 @@ export interface PhaseResult {
   readonly facts: Partial<RunFacts>;
 }
 
-/** Errors, notes, doubts, caveats and unrecovered nodes accumulate in the order of the phases. Every other field belongs to one phase. */
+/** Errors, notes, doubts and caveats accumulate in the order of the phases. Every other field belongs to one phase. */
 export function mergeFacts(all: readonly Partial<RunFacts>[]): RunFacts {
   const defaults: RunFacts = { errors: [], skipped: [], crashed: null, interrupted: false };
   const merged: { -readonly [Field in keyof RunFacts]: RunFacts[Field] } = defaults;
   for (const facts of all) Object.assign(merged, facts);
   merged.errors = all.flatMap(facts => facts.errors ?? []);
-  for (const field of ['notReady', 'notes', 'doubts', 'caveats'] as const) {
+  for (const field of ['notes', 'doubts', 'caveats'] as const) {
     merged[field] = all.flatMap(facts => facts[field] ?? []);
     if (merged[field].length === 0) delete merged[field];
   }

@@ -5,10 +5,10 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { repeatUntil, sleep, withDeadline } from '../../base/time.ts';
-import { watchedForMs } from '../convergence-deadline.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
-import type { GraceMs } from '../late-timers.ts';
 import { deadlines } from '../nemesis/heal.ts';
+import { allowanceMs, type Symptom } from '../recovery/allowances.ts';
+import type { Recovery } from '../recovery/recovery.ts';
 import type { Stage } from '../stage.ts';
 import type { Healed } from './heal.ts';
 import type { StartedRun } from './phase.ts';
@@ -20,19 +20,30 @@ export interface Settled {
   readonly missing: string | null;
 }
 
+interface Settling {
+  readonly run: StartedRun;
+  readonly recovery: Recovery;
+}
+
+interface Polling {
+  readonly withinMs: number;
+  readonly everyMs?: number;
+  /** @default the damaged nodes that have exited */
+  readonly absent?: readonly NodeName[];
+  readonly see?: (missing: string | null) => void;
+}
+
 const settleMs = 300;
 const afterCrashMs = 50;
-/** As long as for a node that does not answer, in units of the time to converge. */
-const secondChance = 3;
 
-export async function settle(run: StartedRun, { isHealed, backoffMs }: Healed): Promise<Settled> {
+export async function settle(run: StartedRun, { isHealed, backoffMs, recovery }: Healed): Promise<Settled> {
   const isSkipped = run.signal.aborted || !isHealed;
   if (!isSkipped) {
     run.recorder.phase('settle', backoffMs);
     await idle(run);
   }
   // A run that skips the phase still takes the step, because the others of its mix wait for it.
-  const missing = await run.mix.together(isSkipped ? null : run, settleOnce);
+  const missing = await run.mix.together(isSkipped ? null : { run, recovery }, settleOnce);
   return { isSkipped, missing };
 }
 
@@ -41,50 +52,62 @@ async function idle({ plan, clock, signal, wrapUp = signal }: StartedRun): Promi
 }
 
 /** One run polls the cluster for all of a mix. If it is aborted meanwhile, the next takes over. */
-async function settleOnce(runs: readonly (StartedRun | null)[]): Promise<string | null> {
-  for (const run of runs) {
-    if (run === null) continue;
-    // Nodes that have all just started have no earlier agreement that they could still report.
-    const missing = await (run.crashTrial?.state
-      ? pollSettled(run, { withinMs: run.plan.convergenceDeadlineMs, everyMs: afterCrashMs })
-      : awaitSettled(run, run.plan.convergenceDeadlineMs));
+async function settleOnce(all: readonly (Settling | null)[]): Promise<string | null> {
+  for (const each of all) {
+    if (each === null) continue;
+    const { run, recovery } = each;
+    const polling = { withinMs: allowanceMs(run.plan, 'unsettled'), see: seenBy(recovery, 'unsettled') };
+    const { missing } = await recovery.until('cluster', async () => {
+      // Nodes that have all just started have no earlier agreement that they could still report.
+      const missing = await (run.crashTrial?.state
+        ? pollSettled(run, { ...polling, everyMs: afterCrashMs })
+        : pollAfterPause(run, polling));
+      return { missing, isMet: missing === null };
+    });
     if (!run.signal.aborted) return missing;
   }
   return null;
 }
 
-/** Returns what is still missing when the time is up; null when nothing is, and after the abort. `absent` defaults to the damaged nodes that have exited. */
-export async function awaitSettled(
-  stage: Stage,
-  withinMs: number,
-  absent?: readonly NodeName[],
-): Promise<string | null> {
+/** For a system that had not settled before its final reads. It misses this check if it does not after them either. */
+export async function settleAgain(run: Stage, recovery: Recovery): Promise<void> {
+  await recovery.until('cluster', async () => {
+    const missing = await pollAfterPause(run, {
+      withinMs: recovery.allowanceMs('still-unsettled'),
+      absent: damagedIn(run),
+      see: seenBy(recovery, 'still-unsettled'),
+    });
+    const reason = `the cluster did not recover after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`;
+    return { isMet: missing === null, reasons: [reason] };
+  });
+}
+
+function seenBy(recovery: Recovery, symptom: Symptom): (missing: string | null) => void {
+  return words => recovery.see(words === null ? null : { symptoms: [symptom], words });
+}
+
+/** Returns what is still missing when the time is up; null when nothing is, and after the abort. */
+export function awaitSettled(stage: Stage, withinMs: number): Promise<string | null> {
+  return pollAfterPause(stage, { withinMs });
+}
+
+async function pollAfterPause(stage: Stage, polling: Polling): Promise<string | null> {
   return await sleep(stage.clock, settleMs, stage.signal).then(
-    () => pollSettled(stage, { withinMs, everyMs: settleMs }, absent),
+    () => pollSettled(stage, polling),
     () => null,
   );
 }
 
-async function pollSettled(
-  { open, clock, signal }: Stage,
-  times: Record<'withinMs' | 'everyMs', number>,
-  absent?: readonly NodeName[],
-): Promise<string | null> {
+async function pollSettled({ open, clock, signal }: Stage, polling: Polling): Promise<string | null> {
+  const { withinMs, everyMs = settleMs, absent, see } = polling;
   const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'the system' };
-  const missing = (): Promise<string | null> =>
-    withDeadline(
+  const ask = async (): Promise<string | null> => {
+    const missing = await withDeadline(
       limit,
       async stop => (await open.settled?.(stop, absent ?? (await stoppedByDamage({ open, clock })))) ?? null,
     ).catch((error: Error) => error.message);
-  return await repeatUntil({ clock, signal, ...times }, missing, answer => answer === null).catch(() => null);
-}
-
-/** For a system that had not settled before its final reads: a sentence if it does not after them either. */
-export async function neverSettled(run: Stage, graceMs: GraceMs): Promise<readonly string[]> {
-  const withinMs = graceMs() + Math.max(secondChance * run.plan.convergenceDeadlineMs, watchedForMs(run.plan));
-  const missing = await awaitSettled(run, withinMs, damagedIn(run));
-  if (missing === null) return [];
-  return [
-    `the cluster did not recover after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`,
-  ];
+    see?.(missing);
+    return missing;
+  };
+  return await repeatUntil({ clock, signal, withinMs, everyMs }, ask, answer => answer === null).catch(() => null);
 }

@@ -29,6 +29,7 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   const { plan, open, crashSignal, enough } = run;
   await run.tests?.collect();
   const all = inputs.phases.map(({ facts }) => facts);
+  all.push(inputs.healed.recovery.factsOf(run.userSignal.aborted));
   all.push({ notes: await closingNotes(run, inputs) });
   all.push({ doubts: open.takeDoubts?.() ?? [] });
   const crashes = (await open.cluster.crashes?.()) ?? [];

@@ -9,7 +9,6 @@ import { guaranteeOf } from '../../../src/checker/violations.ts';
 import { journalsIn, lastInvocation } from '../../../src/cli/report-sources.ts';
 import { openJournal } from '../../../src/cli/run/open-journal.ts';
 import { planRun } from '../../../src/config/plan/plan-run.ts';
-import { overdueProblems } from '../../../src/verdict/problems.ts';
 import { labelOfExit } from '../../../src/verdict/verdict.ts';
 import { callSchema, published } from '../../../src/report/call/call.ts';
 import { junitXml } from '../../../src/report/call/junit.ts';
@@ -214,19 +213,15 @@ test('a shard may be without faults, but not a whole job', async () => {
 });
 
 test('a run that is stopped while its store is overdue is not resumed away', async () => {
-  const inputs = [
-    fc.constantFrom('is interrupted', 'is killed'),
-    fc.constantFrom('final-reads', 'liveness'),
-    fc.nat(20),
-  ];
-  const property = fc.asyncProperty(...inputs, async (fate, name, seconds) => {
+  const inputs = [fc.constantFrom('is interrupted', 'is killed'), fc.constantFrom('open', 'not-ready')];
+  const property = fc.asyncProperty(...inputs, async (fate, code) => {
     using place = new Workplace();
-    const doubts = overdueProblems({ phases: [{ name, time: 0 }], duration: Number(seconds) * 1e9 }, 10_000);
+    const doubts = [{ kind: 'undecided', code, messages: ['n3 was silent'] }];
     const [journal] = await runJob(place.out, [{ ...sound, fate, doubts }, sound]);
     const { exit, audits } = journalResult(journal);
     const { state } = audits[0].cells.find(({ guarantee, family }) => guarantee === 'recovery' && family === 'crash');
     expect([exit, reportOf(await journalsIn([place.out])).verdict, state, audits[0].inconclusive.length]).toEqual(
-      seconds > 10 ? [2, 'unknown', 'untested', 1] : [0, 'pass', 'held', 0],
+      code === 'not-ready' ? [2, 'unknown', 'untested', 1] : [0, 'pass', 'held', 0],
     );
   });
   await fc.assert(property, { numRuns: 12 });

@@ -1,0 +1,70 @@
+/** The record of a recovery: how each of its checks ended. It is stored with the facts of a run, and the verdict reads nothing else about the waits. */
+import type { Guarantee } from './claims.ts';
+
+export interface RecoveryCheck {
+  /** `nodes`: those that faults stopped are ready again. `cluster`: the store says that they work together. */
+  readonly name: 'nodes' | 'cluster' | 'final-reads' | 'drain' | 'probe' | 'quorum';
+  /** `open`: its wait was ended before the store had recovered or used up its allowance. */
+  readonly state: 'met' | 'missed' | 'open';
+  readonly waitedMs?: number;
+  /** For a missed check that the history cannot show, what was wrong. The checkers report the others. */
+  readonly reasons?: readonly string[];
+  /** For an open check, what was wrong when it ended. Missing if nothing was. */
+  readonly trouble?: {
+    /** `n3 did not respond` */
+    readonly words: string;
+    readonly doubts: readonly Guarantee[];
+    /** Whether it had lasted longer than healing usually takes, so that repeating the run could hide a rare hang. */
+    readonly isLong: boolean;
+  };
+  /** For an open check that no signal or crash ended: why it did not go on. */
+  readonly endedBecause?: string;
+  /** Set if overload does not explain that the replicas differed. */
+  readonly isStalled?: boolean;
+  /** Set if it does not explain that the store served nothing. */
+  readonly isStuck?: boolean;
+}
+
+/** See `RunFacts`. */
+interface OlderFields {
+  readonly notReady?: readonly string[];
+  readonly cutShort?: { readonly reason: string; readonly hasFinalReads: boolean };
+  readonly stalled?: boolean;
+  readonly stuck?: boolean;
+  readonly hadRecovered?: boolean;
+}
+
+/** Programs read these fields. */
+export function olderFieldsOf(checks: readonly RecoveryCheck[], isInterrupted: boolean): OlderFields {
+  const notReady = checks.flatMap(({ reasons = [] }) => reasons);
+  const reason = checks.find(({ endedBecause }) => endedBecause)?.endedBecause;
+  const hasRecovered = ['final-reads', 'probe'].every(wanted =>
+    checks.some(({ name, state }) => name === wanted && state === 'met'),
+  );
+  return {
+    ...(notReady.length > 0 && { notReady }),
+    ...(reason !== undefined && { cutShort: { reason, hasFinalReads: hasFinalReads(checks) } }),
+    ...(checks.some(({ isStalled }) => isStalled) && { stalled: true }),
+    ...(checks.some(({ isStuck }) => isStuck) && { stuck: true }),
+    ...(isInterrupted && hasRecovered && { hadRecovered: true }),
+  };
+}
+
+/** Facts from before format 7, and those that a program has put together, have only the older fields. */
+export function checksOf(
+  facts: OlderFields & { readonly recovery?: readonly RecoveryCheck[] },
+): readonly RecoveryCheck[] {
+  const { recovery, notReady: reasons = [], cutShort, stalled: isStalled = false, stuck: isStuck = false } = facts;
+  if (recovery) return recovery;
+  const checks: RecoveryCheck[] = [];
+  if (reasons.length > 0) checks.push({ name: 'nodes', state: 'missed', reasons });
+  if (isStalled || isStuck) checks.push({ name: 'final-reads', state: 'missed', isStalled, isStuck });
+  if (cutShort) checks.push({ name: 'probe', state: 'open', endedBecause: cutShort.reason });
+  return checks;
+}
+
+/** Whether the last responses of the store are on record. The checkers of a drain need all of that too. */
+export function hasFinalReads(checks: readonly RecoveryCheck[]): boolean {
+  const own = checks.filter(({ name }) => name === 'final-reads' || name === 'drain');
+  return own.length > 0 && own.every(({ state }) => state !== 'open');
+}

@@ -1,0 +1,140 @@
+/**
+ * Follows the rounds of final reads of a run or simulation, names their symptoms, and says when they end.
+ *
+ * A slow store must not be taken for one that is silent or does not converge. So the wait is counted from the last time that a node
+ * responded to a read for the first time: a node that returns late has as long as the others to catch up. Rounds in which the
+ * replicas agree count too, so replicas that keep diverging again reach the deadline.
+ */
+import type { Nanos, NodeName } from '../../base/names.ts';
+import { enumerate } from '../../base/text.ts';
+import { nanosPerMs } from '../../base/time.ts';
+import type { Ending } from '../../checker/checker.ts';
+import type { LastAnswers, ReplicaValues } from '../../checker/convergence/last-answers.ts';
+import type { Plan } from '../plan.ts';
+import { allowanceMs, type Deadlines, type Symptom } from './allowances.ts';
+import type { WatchedRound } from './overload.ts';
+import type { Recovery, Trouble } from './recovery.ts';
+
+export interface AgreementOptions {
+  readonly plan: Deadlines & Pick<Plan, 'stableForMs' | 'isEventual' | 'mayDiverge'>;
+  /** @default none, as in a simulation, which has neither a host nor a budget */
+  readonly recovery?: Pick<Recovery, 'evidence' | 'graceMs' | 'see'>;
+  /** @default the first agreement is enough */
+  readonly ending?: Ending;
+  /** How many rounds confirm an agreement. @default 10 */
+  readonly stableRounds?: number;
+  /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
+  readonly starvation?: () => string | null;
+  /** A known bug excuses replicas that differ in so many keys, so they get no time beyond the deadline. @default 0 */
+  readonly excusedSplits?: number;
+}
+
+export type FinalReadsEnd = 'agreed' | 'gave-up';
+
+export interface Gaps {
+  /** The nodes that owe a response, or their own copy. */
+  readonly owing: readonly NodeName[];
+  /** Whether all nodes respond, but none to one of the reads. */
+  readonly hasUnreadable: boolean;
+  /** Whether all that responded to one of them lack an acknowledged write. */
+  readonly lacksData: boolean;
+}
+
+interface EndedRound extends WatchedRound, Gaps {
+  readonly time: Nanos;
+  /** How many reads have never had a response, over all nodes. */
+  readonly missing: number;
+  readonly isAgreed: boolean;
+}
+
+const usualStableMs = 6_000;
+const readsWhileStable = 10;
+/** Keeps the history of a long wait small. */
+const overduePauseMs = 1_000;
+
+export class Agreement {
+  private readonly options: AgreementOptions;
+  private readonly answers: LastAnswers;
+  private missing = Infinity;
+  private waitedMs = 0;
+  private isStarved = false;
+  private agreedAt: Nanos | null = null;
+  private lastRoundAt: Nanos = 0;
+
+  constructor(options: AgreementOptions, answers: LastAnswers) {
+    this.options = options;
+    this.answers = answers;
+  }
+
+  get isOverdue(): boolean {
+    return this.waitedMs >= this.options.plan.convergenceDeadlineMs;
+  }
+
+  /** Before the next round. */
+  get leastPauseMs(): number {
+    if (this.agreedAt !== null) return this.stableForMs() / (this.options.stableRounds ?? readsWhileStable);
+    return this.isOverdue && !this.hasOutlasted('differing-replicas') ? overduePauseMs : 0;
+  }
+
+  /** Null if another round must follow. */
+  after(round: EndedRound): FinalReadsEnd | null {
+    const { recovery } = this.options;
+    const begunAt = this.lastRoundAt + this.leastPauseMs * nanosPerMs;
+    this.lastRoundAt = round.time;
+    this.waitedMs = round.missing < this.missing ? 0 : this.waitedMs + round.durationMs;
+    this.missing = round.missing;
+    const splits = [...this.answers.subjects].filter(([, { isSplit }]) => isSplit);
+    recovery?.evidence.seeRound(splits.map(disagreementOn).join(), round);
+    this.agreedAt = round.isAgreed ? (this.agreedAt ?? round.time) : null;
+    if (this.agreedAt === null) {
+      if (this.isOverdue) this.isStarved ||= Boolean(this.options.starvation?.());
+      const trouble = this.troubleIn(round, splits.length);
+      if (this.hasMissed(trouble, { splits: splits.length, isComplete: round.owing.length === 0 })) return 'gave-up';
+      // Replicas that are allowed to differ put nothing in doubt.
+      recovery?.see(this.options.plan.mayDiverge && round.owing.length === 0 ? null : trouble);
+      return null;
+    }
+    recovery?.see(null);
+    // The whole last round must follow the wait, or its first keys were read too early.
+    const lastedMs = Math.max(0, begunAt - this.agreedAt) / nanosPerMs;
+    return lastedMs >= this.stableForMs() ? 'agreed' : null;
+  }
+
+  private troubleIn({ owing, hasUnreadable, lacksData }: EndedRound, splits: number): Trouble {
+    const found = new Map<Symptom, string>();
+    if (hasUnreadable) found.set('unreadable-key', 'no node served some of the keys');
+    else if (owing.length > 0) found.set('silent-node', `${enumerate(owing)} did not serve the final reads`);
+    if (splits > 0) found.set(this.isStarved ? 'starved-replicas' : 'differing-replicas', 'the replicas differed');
+    if (lacksData || found.size === 0)
+      found.set(this.options.plan.isEventual ? 'delayed-data' : 'missing-data', 'acknowledged writes were missing');
+    return { symptoms: [...found.keys()], words: enumerate([...found.values()]) };
+  }
+
+  private hasMissed({ symptoms }: Trouble, { splits, isComplete }: { splits: number; isComplete: boolean }): boolean {
+    const { plan, recovery, excusedSplits = 0 } = this.options;
+    const isKnownBug = isComplete && splits > 0 && splits <= excusedSplits && !plan.isEventual;
+    if (isKnownBug && this.isOverdue) return true;
+    // Replicas that have stalled are not short of CPU time.
+    if (recovery?.evidence.isStalled && this.hasOutlasted('differing-replicas')) return true;
+    return symptoms.every(symptom => this.hasOutlasted(symptom));
+  }
+
+  private hasOutlasted(symptom: Symptom): boolean {
+    return this.waitedMs >= allowanceMs(this.options.plan, symptom);
+  }
+
+  private stableForMs(): number {
+    const { plan, ending = {} } = this.options;
+    if (plan.stableForMs !== undefined) return plan.stableForMs;
+    if (plan.isEventual) return usualStableMs;
+    const hasLagged = [...this.answers.subjects.values()].some(
+      ({ f, lastSplit }) => f !== 'replica' && lastSplit !== null,
+    );
+    const mustLast = ending.mustLast || (hasLagged && ending.comparesReplicas && !ending.forbidsLag);
+    return mustLast ? Math.min(usualStableMs, plan.convergenceDeadlineMs) : 0;
+  }
+}
+
+function disagreementOn([name, { said }]: readonly [string, ReplicaValues]): string {
+  return JSON.stringify([name, Array.from(said, ([node, { number }]) => [node, number])]);
+}

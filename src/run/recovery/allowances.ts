@@ -1,0 +1,57 @@
+/**
+ * How long a store may show each symptom after healing. Every wait of a recovery takes its length from this table.
+ *
+ * An allowance is a multiple of `converge-within`. Earlier releases had the same ones, so none may shrink.
+ */
+import type { Guarantee } from '../../base/claims.ts';
+import type { Plan } from '../plan.ts';
+
+interface Allowance {
+  /** In units of `converge-within`. */
+  readonly times: number;
+  /** Whether it is at least a minute, unless `converge-within` is set. */
+  readonly mayBeLate?: true;
+  /** What is in doubt while the symptom lasts. */
+  readonly doubts: Guarantee;
+}
+
+const allowances = {
+  /** The store says that its nodes do not work together yet. The final reads begin in any case. */
+  unsettled: { times: 1, doubts: 'recovery' },
+  /** It still says so, although the replicas agree. */
+  'still-unsettled': { times: 3, mayBeLate: true, doubts: 'recovery' },
+  /** Every replica lacks an acknowledged write. */
+  'missing-data': { times: 1, doubts: 'durability' },
+  /** The same in an eventually consistent store, where the write may still arrive. */
+  'delayed-data': { times: 1, mayBeLate: true, doubts: 'durability' },
+  'differing-replicas': { times: 1, mayBeLate: true, doubts: 'convergence' },
+  /** They differ on an overloaded host, and may be short of CPU time. */
+  'starved-replicas': { times: 4, mayBeLate: true, doubts: 'convergence' },
+  /** A node has not served one of its final reads. */
+  'silent-node': { times: 3, mayBeLate: true, doubts: 'recovery' },
+  /** No node has served it, although all serve others. */
+  'unreadable-key': { times: 3, mayBeLate: true, doubts: 'durability' },
+  'rejected-write': { times: 3, doubts: 'recovery' },
+  /** A wait whose end decides nothing new: the store has already missed a check, or need not meet this one. */
+  'second-look': { times: 1, doubts: 'recovery' },
+  /** A node does not show the probe's write, which may have gone to a primary that was about to step down. */
+  'invisible-write': { times: 1, doubts: 'recovery' },
+  'invisible-second-write': { times: 2, doubts: 'recovery' },
+} as const satisfies Record<string, Allowance>;
+
+export type Symptom = keyof typeof allowances;
+export type Deadlines = Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs'>;
+
+export const usualDeadlineMs = 10_000;
+export const usualLateDeadlineMs = 60_000;
+
+export function allowanceMs({ convergenceDeadlineMs, lateDeadlineMs = 0 }: Deadlines, symptom: Symptom): number {
+  const { times, mayBeLate }: Allowance = allowances[symptom];
+  // A program that changes the deadline of a plan has chosen one.
+  const leastMs = mayBeLate && convergenceDeadlineMs === usualDeadlineMs ? lateDeadlineMs : 0;
+  return Math.max(times * convergenceDeadlineMs, leastMs);
+}
+
+export function doubtsOf(symptoms: readonly Symptom[]): readonly Guarantee[] {
+  return [...new Set(symptoms.map(symptom => allowances[symptom].doubts))];
+}

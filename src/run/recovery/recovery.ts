@@ -1,0 +1,147 @@
+/**
+ * The one owner of a store's recovery, from healing to the end of the run. The phases make their checks through it, one after the other.
+ * A check is met, or missed once a symptom has outlasted its allowance, or left open.
+ *
+ * No budget ends a check. It stays open only if the run is aborted, or if an audit has already reported everything that is in doubt.
+ * An open check proves nothing, and its run cannot pass.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import type { Nanos } from '../../base/names.ts';
+import { olderFieldsOf, type RecoveryCheck } from '../../base/recovery-checks.ts';
+import { enumerate } from '../../base/text.ts';
+import { nanosPerMs } from '../../base/time.ts';
+import type { RunFacts } from '../facts.ts';
+import type { RunOptions } from '../run-options.ts';
+import { allowanceMs, doubtsOf, type Symptom, usualDeadlineMs } from './allowances.ts';
+import { lateTimersMs } from './grace.ts';
+import { OverloadEvidence } from './overload.ts';
+
+type Run = Pick<RunOptions, 'plan' | 'faults' | 'system' | 'clock' | 'signal' | 'wrapUp' | 'brokenBefore' | 'onNotice'>;
+
+/** What a round of a check found wrong. */
+export interface Trouble {
+  readonly symptoms: readonly Symptom[];
+  /** `n3 did not respond` */
+  readonly words: string;
+}
+
+export interface CheckResult extends Pick<RecoveryCheck, 'reasons'> {
+  readonly isMet: boolean;
+}
+
+interface Underway {
+  readonly name: RecoveryCheck['name'];
+  trouble: (Trouble & { readonly since: Nanos }) | null;
+}
+
+/** A store that has just been healed often needs a moment, which is not worth a notice. */
+const noticeAfterMs = 3_000;
+
+export class Recovery {
+  /** This replaces the signal of the run in the phases that wait. */
+  readonly signal: AbortSignal;
+  /** That of the check under way. It must see every response. */
+  evidence: OverloadEvidence;
+  private readonly run: Run;
+  private readonly graceEndsAt: Nanos;
+  private readonly checks = new Map<RecoveryCheck['name'], RecoveryCheck>();
+  private readonly ended = new AbortController();
+  private underway: Underway | null = null;
+  private hasGivenNotice = false;
+
+  /** Create it when the faults have been undone. `notReady` describes the nodes that did not come back. */
+  constructor(run: Run, notReady: readonly string[]) {
+    this.run = run;
+    this.signal = AbortSignal.any([run.signal, this.ended.signal]);
+    this.evidence = new OverloadEvidence(run.clock, run.plan.convergenceDeadlineMs);
+    this.graceEndsAt = run.clock.now() + lateTimersMs(run) * nanosPerMs;
+    const result = notReady.length > 0 ? ({ state: 'missed', reasons: notReady } as const) : null;
+    this.checks.set('nodes', { name: 'nodes', state: 'met', ...result });
+  }
+
+  factsOf(isInterrupted: boolean): Partial<RunFacts> {
+    const recovery = [...this.checks.values()];
+    return { recovery, ...olderFieldsOf(recovery, isInterrupted) };
+  }
+
+  /** How long it still takes until the allowances begin. */
+  graceMs(): number {
+    return Math.max(0, this.graceEndsAt - this.run.clock.now()) / nanosPerMs;
+  }
+
+  /** For a wait that begins now, with what is left of the grace. */
+  allowanceMs(symptom: Symptom): number {
+    return this.graceMs() + allowanceMs(this.run.plan, symptom);
+  }
+
+  /** Makes a check, and records how it ended. `wait` must end by its allowances, or soon after `signal`. */
+  async until<Result extends CheckResult>(name: RecoveryCheck['name'], wait: () => Promise<Result>): Promise<Result> {
+    const { clock, plan } = this.run;
+    if (this.signal.aborted) return await wait();
+    const begunAt = clock.now();
+    const underway: Underway = { name, trouble: null };
+    this.underway = underway;
+    this.evidence = new OverloadEvidence(clock, plan.convergenceDeadlineMs);
+    let result: Result | null = null;
+    try {
+      result = await wait();
+      return result;
+    } finally {
+      const waitedMs = Math.round((clock.now() - begunAt) / nanosPerMs);
+      const end = result && !this.signal.aborted ? this.closed(result) : this.leftOpen(underway);
+      this.checks.set(name, { name, waitedMs, ...end });
+      this.underway = null;
+    }
+  }
+
+  /** Call it after each round of a check, with null if the round found nothing wrong. */
+  see(trouble: Trouble | null): void {
+    const { underway, run } = this;
+    if (underway === null || this.signal.aborted) return;
+    underway.trouble = trouble && { ...trouble, since: underway.trouble?.since ?? run.clock.now() };
+    if (underway.trouble === null) return;
+    const lastedMs = this.lastedMs(underway.trouble.since);
+    const doubts = doubtsOf(underway.trouble.symptoms);
+    // The quorum proof causes outages on purpose, and serves the other runs of its mix too.
+    const isReported = underway.name !== 'quorum' && doubts.every(each => run.brokenBefore?.includes(each));
+    if (isReported && lastedMs >= run.plan.convergenceDeadlineMs)
+      this.ended.abort(new Error(`the audit has already reported a failure of ${enumerate(doubts)}`));
+    else if (run.wrapUp?.aborted && lastedMs >= noticeAfterMs) this.giveNotice(underway.trouble);
+  }
+
+  private lastedMs(since: Nanos): number {
+    return Math.max(0, this.run.clock.now() - Math.max(since, this.graceEndsAt)) / nanosPerMs;
+  }
+
+  private giveNotice({ symptoms, words }: Trouble): void {
+    if (this.hasGivenNotice) return;
+    this.hasGivenNotice = true;
+    const mostMs = Math.max(...symptoms.map(symptom => allowanceMs(this.run.plan, symptom)));
+    this.run.onNotice?.(
+      `the time is up, but the store has not recovered: ${words}. Waiting for its deadline of ${formatDurationMs(mostMs)}`,
+    );
+  }
+
+  private closed({ isMet, reasons = [] }: CheckResult): Omit<RecoveryCheck, 'name'> {
+    if (isMet) return { state: 'met' };
+    const { isStalled, hasStuckNode, isStuck } = this.evidence;
+    return {
+      state: 'missed',
+      ...(reasons.length > 0 && { reasons }),
+      // The last response of a stuck node may be the one that differs.
+      ...(this.underway?.name === 'final-reads' && (isStalled || hasStuckNode) && { isStalled: true }),
+      ...(isStuck && { isStuck }),
+    };
+  }
+
+  private leftOpen({ trouble }: Underway): Omit<RecoveryCheck, 'name'> {
+    if (trouble === null) return { state: 'open' };
+    const isLong = this.lastedMs(trouble.since) >= Math.min(usualDeadlineMs, this.run.plan.convergenceDeadlineMs);
+    const { aborted, reason } = this.ended.signal;
+    return {
+      state: 'open',
+      trouble: { words: trouble.words, doubts: doubtsOf(trouble.symptoms), isLong },
+      ...(aborted && { endedBecause: (reason as Error).message }),
+    };
+  }
+}
