@@ -9,6 +9,7 @@ import { checksOf, hasFinalReads } from '../base/recovery-checks.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { showCount } from '../base/text.ts';
 import { wallMs } from '../base/time.ts';
+import { checkerByName } from '../check-catalogue/catalogue.ts';
 import type { Checker, CheckResult } from '../checker/checker.ts';
 import { sumOf } from '../check-catalogue/measure/availability.ts';
 import { planRun } from '../config/plan/plan-run.ts';
@@ -41,6 +42,8 @@ import { excusedSignatures } from '../verdict/bugs/matches.ts';
 /** Judging needs no system. */
 type JudgedPlan = Omit<PlannedRun, 'system'>;
 
+type Ended = Pick<RunFacts, 'interrupted' | 'endedEarly' | 'recovery'>;
+
 interface EndedRun extends PlannedRun {
   readonly directory: RunDirectory;
   readonly policy: Policy;
@@ -60,10 +63,11 @@ export async function judgeRun(
   const { directory, policy, facts: given, ...planned } = ended;
   const found = given ?? { errors: faultsLeft(directory), crashed: null, interrupted: false, skipped: [] };
   const { plan, workload } = planned;
+  const ending = given ?? { interrupted: true };
   const request: JudgeRequest = {
     file: directory.history,
     model: workload.model ?? undefined,
-    checkers: checkersFor(planned, given ?? { interrupted: true }),
+    checkers: checkersFor(planned, ending),
     excused: excusedSignatures(policy, plan.workload),
     listsVerified: policy.isExploratory === true,
     expectation: {
@@ -76,7 +80,8 @@ export async function judgeRun(
   };
   const { judged, rejection } = await judgeWhatApplies(request);
   const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, workload)];
-  const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
+  const told = hasNoEnd(ending) ? telling(judged.results, request) : judged.results;
+  const results = [...told, ...messagesOf(found, sumOf(judged.availability.total))];
   const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
   const faults = judged.faults.map(window => ({
     ...window,
@@ -151,15 +156,24 @@ function messagesOf({ traffic }: RunFacts, operations: number): readonly CheckRe
 /** Exported for tests. */
 export function checkersFor(
   planned: JudgedPlan,
-  facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'recovery' | 'model' | 'documentedLevels'>,
+  facts: Ended & Pick<RunFacts, 'model' | 'documentedLevels'>,
 ): readonly (string | Checker)[] {
   const ofTests = facts.model === undefined ? [] : [planned.plan.consistency ?? 'linearizable'];
   const chosen = [...ofTests, ...plannedCheckers(planned, facts.documentedLevels)];
-  const { interrupted, endedEarly, recovery = [] } = facts;
-  const wasStopped = interrupted || endedEarly !== undefined || recovery.some(({ state }) => state === 'open');
-  const hasNoEnd = wasStopped && !hasFinalReads(recovery);
   // Built-in checkers report missing final reads as such. A custom one may take them for a loss.
-  return hasNoEnd ? chosen.filter(checker => !(isOwn(checker) && checker.judgesEnd)) : chosen;
+  return hasNoEnd(facts) ? chosen.filter(checker => !(isOwn(checker) && checker.judgesEnd)) : chosen;
+}
+
+function hasNoEnd({ interrupted, endedEarly, recovery = [] }: Ended): boolean {
+  const wasStopped = interrupted || endedEarly !== undefined || recovery.some(({ state }) => state === 'open');
+  return wasStopped && !hasFinalReads(recovery);
+}
+
+/** Without the end of a run, a checker that needs it can only find a violation. */
+function telling(results: readonly CheckResult[], { checkers = [] }: JudgeRequest): readonly CheckResult[] {
+  const all = checkers.map(checker => (typeof checker === 'object' ? checker : checkerByName(checker)));
+  const needsEnd = ({ checker }: CheckResult): boolean => all.some(each => each.judgesEnd && each.name === checker);
+  return results.filter(result => result.validity === 'invalid' || !needsEnd(result));
 }
 
 /** The checkers of the workload, with the consistency model that the plan chose, and those that were asked for. */

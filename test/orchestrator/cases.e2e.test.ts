@@ -212,7 +212,7 @@ describe('a run is judged by', () => {
   ] as const)('%j', async (chosen, checkers) => {
     const planned = await planRun({ ...chosen, seed: '1', nemesis: ['none'] });
     expect(checkersFor(planned, { interrupted: false })).toEqual(checkers);
-    expect(checkersFor(planned, { interrupted: true })).toEqual(checkers.slice(0, 1));
+    expect(checkersFor(planned, { interrupted: true })).toEqual(checkers);
   });
 
   test('a consistency for a set only when somebody asks for it', async () => {

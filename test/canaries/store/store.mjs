@@ -72,8 +72,8 @@ export class Store {
     const log = machine.disk.read();
     this.hasRestarted = log.length > 0;
     this.recover(log.flat());
-    this.isRecovering = bug === 'slow-recovery' && this.hasRestarted;
-    if (this.isRecovering) machine.after(14_000, () => (this.isRecovering = false));
+    this.isHung = this.hasRestarted && (bug === 'deadlock' || bug === 'slow-recovery');
+    if (this.isHung && bug === 'slow-recovery') machine.after(14_000, () => (this.isHung = false));
     machine.disk.append([]);
     machine.disk.flush();
   }
@@ -90,18 +90,13 @@ export class Store {
     const hasOtherSteps = f === 'txn' && value.some(([step]) => step !== 'r' && step !== 'append');
     if (!this.operations[f] || hasOtherSteps)
       return { type: 'fail', errorCode: 'not-supported', error: 'no such operation' };
-    if (this.isHung(f)) return new Promise(() => undefined);
+    if (this.isHung) return new Promise(() => undefined);
     if (this.machine.id === this.leader) return this.execute(request);
     if (this.bug === 'detached-replica' && this.hasRestarted && f === 'read') return this.execute(request);
 
     const response = await this.forward(request);
     if (f === 'read') this.cache.set(key, response);
     return response;
-  }
-
-  isHung(f) {
-    if (!this.hasRestarted) return false;
-    return this.bug === 'deadlock' || (this.bug === 'locked-log' && f !== 'read') || this.isRecovering;
   }
 
   forward(request) {
