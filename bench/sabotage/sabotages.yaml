@@ -90,6 +90,16 @@
   to: 'isFar && isOld : isFar'
 
 # Waits and proofs
+- name: the-budget-stops-open-checks
+  first: [test/audit/on-time]
+  file: src/audit/ending.ts
+  from: 'bail?.aborted &&'
+  to: 'this.hasResult &&'
+- name: open-checks-keep-their-tick
+  first: [test/verdict/evidence]
+  file: src/verdict/problems.ts
+  from: 'inDoubt.length > 0'
+  to: 'inDoubt.length > 1'
 - name: brief-agreement-counts-as-lasting
   first: [test/run/endings]
   file: src/run/recovery/agreement.ts

@@ -80,14 +80,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
       relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : contradictedCells(execution))),
     ).map(own => ({ ...tally(own), workloads: [...new Set(own.map(({ each }) => each.result.workload))] })),
     ...findingsIn(standings, entriesOfType(journal, 'shrunk')),
-    inconclusive: standings
-      .filter(
-        ({ excuse, verdict, isDead, execution }) =>
-          excuse === null &&
-          !isConclusive(verdict) &&
-          (isDead || !isRoutine(verdict) || execution.contradicted.length > 0),
-      )
-      .flatMap(({ execution }) => (isConclusive(execution.result.verdict) ? [] : listed(execution))),
+    inconclusive: standings.filter(isInconclusive).map(({ execution }) => listed(execution)),
     repeated: excused('replaced').map(listed),
     guesses: [...new Set(guesses.map(({ execution }) => guessInWords(execution.result.workload)))],
     advice: adviceFrom(tests, audit.survey),
@@ -155,6 +148,12 @@ function tally(own: readonly Cell[]): AuditRecord['held'][number] {
 
 function failoversUnder(family: FaultFamily, { failovers = [], begun }: Execution): number {
   return failovers.filter(({ kind }) => begun.some(fault => fault.kind === kind && fault.family === family)).length;
+}
+
+/** An interruption is routine, unless it left a guarantee in doubt. */
+function isInconclusive({ excuse, verdict, isDead, execution }: Standing): boolean {
+  if (excuse !== null || isConclusive(verdict) || isConclusive(execution.result.verdict)) return false;
+  return isDead || !isRoutine(verdict) || execution.contradicted.length > 0;
 }
 
 function listed({

@@ -59,10 +59,10 @@ async function settleOnce(all: readonly (Settling | null)[]): Promise<string | n
     const polling = { withinMs: allowanceMs(run.plan, 'unsettled'), see: seenBy(recovery, 'unsettled') };
     const { missing } = await recovery.until('cluster', async () => {
       // Nodes that have all just started have no earlier agreement that they could still report.
-      const missing = await (run.crashTrial?.state
+      const left = await (run.crashTrial?.state
         ? pollSettled(run, { ...polling, everyMs: afterCrashMs })
         : pollAfterPause(run, polling));
-      return { missing, isMet: missing === null };
+      return { missing: left, isMet: left === null };
     });
     if (!run.signal.aborted) return missing;
   }
