@@ -124,10 +124,14 @@ export function* judgingHistory(
       repeat: (rest: History, timeMs: number) => resultOf(checker, rest, { ...task, budget: { ...budget, timeMs } }),
     }));
     const rest = diagnoseRemainder(history, checks, { excused, timeMs: budget.timeMs });
-    // An extent or a reach must not depend on what is excused.
+    // An extent, a reach or a size must not depend on what is excused.
     const findings = rest.findings.map(finding => {
-      const { extent = 1, reach } = diagnosis.findings.find(({ signature }) => signature === finding.signature) ?? {};
-      return { ...finding, extent, ...(reach && { reach }) };
+      const {
+        extent = 1,
+        reach,
+        affects,
+      } = diagnosis.findings.find(({ signature }) => signature === finding.signature) ?? {};
+      return { ...finding, extent, ...(reach && { reach }), ...(affects && { affects }) };
     });
     yield diagnosisStep(history, { ...diagnosis, ...rest, findings });
   } catch (error) {

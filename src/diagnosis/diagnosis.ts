@@ -18,6 +18,7 @@ import { type ErrorGroup, errorGroups } from './errors.ts';
 import type { Case, Finding, FoundCase, Refusal } from './finding.ts';
 import { convincingAge, earliestFirst, withIncident } from './incident.ts';
 import { lostWrites } from './missed-writes.ts';
+import { outageSize } from './outage.ts';
 import { phantomCases } from './phantoms.ts';
 import { reachOf } from './reach.ts';
 import { valueCases } from './registers/registers.ts';
@@ -83,6 +84,7 @@ export function findingsOf(
     return Array.from(bySignature, ([signature, cases]): Finding => {
       const { title = usual, shownAs = title, subject, doubt } = present(firstOfEachKey(history, cases)[0]);
       const reach = violation === 'lost-write' ? reachOf(history, cases) : [];
+      const affects = subject === undefined && outageSize(history, violation, found);
       return {
         violation,
         signature,
@@ -90,6 +92,7 @@ export function findingsOf(
         ...casesOf(history, cases, subject === undefined ? counted(refusals, violation) : 0),
         ...(symptomKeys > 0 && subject === undefined && { symptomKeys }),
         ...(reach.length > 0 && { reach }),
+        ...(affects && { affects }),
       };
     });
   });

@@ -5,6 +5,7 @@ import type { Key, Nanos } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Violation } from '../checker/violations.ts';
 import type { BugMark } from './known-bug.ts';
+import type { OutageSize } from './outage.ts';
 
 /** One kind of violation, wherever it was seen in the run. */
 export interface Finding {
@@ -30,6 +31,8 @@ export interface Finding {
   readonly extent?: number;
   /** How far back a loss reaches. It is missing before format 6. */
   readonly reach?: readonly Reach[];
+  /** The size of an outage. Earlier releases did not record it. */
+  readonly affects?: OutageSize;
   /** The bug on file that it resembles, if any. */
   readonly bug?: BugMark;
   /** The quarantine entry for this finding, if any. */

@@ -1,12 +1,13 @@
 /**
  * A known bug, and which violations may be that bug. It is known by its cause: the faults that it needs, and its fingerprint.
  *
- * How it can mislead: without a fingerprint, two bugs with the same trigger and related symptoms differ only in their extent, and
- * in the reach of a loss.
+ * How it can mislead: without a fingerprint, two bugs with the same trigger and related symptoms differ only in their extent, the
+ * reach of a loss, and the size of an outage.
  */
 import type { FaultFamily, FaultNames, Guarantee } from '../base/claims.ts';
 import { describeFingerprint, type Fingerprint, identifiesCrash, matchesFingerprint } from '../base/fingerprint.ts';
 import type { Violation } from '../checker/violations.ts';
+import { isWithin, noRecovery, type OutageSize, sizesInWords } from './outage.ts';
 
 export const bugStatuses = ['open', 'fixed'] as const;
 
@@ -57,6 +58,10 @@ export interface Cause {
   readonly extent?: Readonly<Record<string, number>>;
   /** For a loss, the most acknowledged writes between a lost one and the trigger. Files before format 6 lack it. */
   readonly reach?: number | 'all';
+  /** For an outage, the sizes that it has had. */
+  readonly affects?: readonly OutageSize[];
+  /** Set if its file lacks `affects`, which was then inferred. */
+  readonly isSizeInferred?: boolean;
   /** The most operations that the store served in one of those runs. */
   readonly operations?: number;
   /** Set in the policy of a run that has more faults of the trigger than that plan: how many times as many. */
@@ -69,6 +74,7 @@ export interface Cause {
 export interface Symptom {
   readonly symptom: string;
   readonly fingerprint?: Fingerprint | undefined;
+  readonly affects?: OutageSize | undefined;
 }
 
 /**
@@ -79,7 +85,7 @@ export const markStates = ['known', 'worse', 'different', 'expired', 'returned']
 
 /** What a violation has to do with a bug on file. */
 export interface BugMark {
-  /** Missing for a quarantine entry, and for a loss that reaches much further than any bug on file. */
+  /** Missing for a quarantine entry, and for a loss or an outage that goes beyond every bug on file. */
   readonly name?: string;
   readonly state: (typeof markStates)[number];
   readonly sentence: string;
@@ -108,8 +114,15 @@ export function isTriggeredBy({ trigger, fingerprint }: Cause, faults: readonly 
   return trigger.every(word => faults.some(fault => fits(word, fault)));
 }
 
-export function looksLike(cause: Cause, { symptom, fingerprint }: Symptom): boolean {
-  return symptomsOf(cause).includes(symptom) && matchesFingerprint({ known: cause.fingerprint, seen: fingerprint });
+export function looksLike(cause: Cause, seen: Symptom): boolean {
+  const hasFingerprint = matchesFingerprint({ known: cause.fingerprint, seen: seen.fingerprint });
+  return symptomsOf(cause).includes(seen.symptom) && hasFingerprint && hasSize(cause, seen);
+}
+
+/** An older file does not say how many nodes missed a new write, so it keeps excusing any number. */
+function hasSize({ affects: known, isSizeInferred, symptoms }: Cause, { symptom, affects }: Symptom): boolean {
+  if (isSizeInferred && symptom === 'write-not-visible' && symptoms.includes(symptom)) return true;
+  return !known || !affects || isWithin(affects, known);
 }
 
 export function withoutWorkload(signature: string, workload: string): string {
@@ -126,7 +139,6 @@ const missedWrite: readonly Id[] = [
   'wrong-answer',
   'wrong-order',
 ];
-const noRecovery: readonly Id[] = ['no-answer', 'writes-unavailable', 'replica-not-recovered', 'write-not-visible'];
 const forgottenWrite: readonly Id[] = [
   'dirty-read',
   'lost-update',
@@ -170,7 +182,8 @@ export function triggerInWords(trigger: readonly string[]): string {
 }
 
 /** `node-died (KeyError: # in rebuild_index) after kill` */
-export function causeInWords({ symptoms, fingerprint, trigger }: Cause): string {
+export function causeInWords({ symptoms, fingerprint, affects, trigger }: Cause): string {
+  const size = affects ? ` of ${sizesInWords(affects)}` : '';
   const detail = fingerprint ? ` (${describeFingerprint(fingerprint)})` : '';
-  return `${symptoms.join(' or ')}${detail} ${triggerInWords(trigger)}`;
+  return `${symptoms.join(' or ')}${size}${detail} ${triggerInWords(trigger)}`;
 }

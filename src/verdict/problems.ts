@@ -166,6 +166,7 @@ function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts
     messages: own.map(summaryOf),
     ...(finding.extent !== undefined && { extent: finding.extent }),
     ...(finding.reach && { reach: finding.reach }),
+    ...(finding.affects && { affects: finding.affects }),
   };
 }
 

@@ -10,6 +10,7 @@ import type { Observations } from './observations.ts';
 import type { RunScope } from './scope.ts';
 import type { BugMark, Symptom } from '../diagnosis/known-bug.ts';
 import type { Reach } from '../diagnosis/finding.ts';
+import type { OutageSize } from '../diagnosis/outage.ts';
 import type { Status } from './verdict.ts';
 
 export interface RunRecord {
@@ -82,6 +83,8 @@ export interface ViolationProblem {
   readonly extent?: number;
   /** See `Finding`. */
   readonly reach?: readonly Reach[];
+  /** See `Finding`. */
+  readonly affects?: OutageSize;
   /** Set for a known crash after which the run went on. */
   readonly isSurvived?: boolean;
   /** Set by the decision, and never stored. */

@@ -11,6 +11,7 @@ import { type Control, checkProblemKinds, endings, type RunRecord } from './reco
 import type { RunScope } from './scope.ts';
 import { runVerdicts } from './verdict.ts';
 import { bugStatuses, type KnownBug } from '../diagnosis/known-bug.ts';
+import { outageSizes } from '../diagnosis/outage.ts';
 
 const text = z.string();
 const texts = z.array(text);
@@ -20,6 +21,7 @@ const violation = {
   signature: text,
   extent: z.number().exactOptional(),
   reach: z.array(z.object({ earlier: z.number(), until: z.record(text, z.number()) })).exactOptional(),
+  affects: z.enum(outageSizes).exactOptional(),
   isSurvived: z.boolean().exactOptional(),
   aliases: texts,
   isTimeDependent: z.boolean(),
@@ -152,6 +154,8 @@ export const knownBugSchema: z.ZodType<KnownBug> = z.object({
       fingerprint: fingerprintSchema.exactOptional(),
       extent: z.record(text, count).exactOptional(),
       reach: z.union([count, z.literal('all')]).exactOptional(),
+      affects: z.array(z.enum(outageSizes)).exactOptional(),
+      isSizeInferred: z.boolean().exactOptional(),
       operations: count.exactOptional(),
       repeats: z.number().exactOptional(),
       hasOtherLoad: z.boolean().exactOptional(),

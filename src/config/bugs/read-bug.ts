@@ -15,6 +15,7 @@ import { isJsonObject } from '../../base/json-object.ts';
 import { orElse } from '../../base/or-else.ts';
 import { findingIds, nodeDied } from '../../checker/violations.ts';
 import { bugStatuses } from '../../diagnosis/known-bug.ts';
+import { inferredSizes, noRecovery, outageSizes } from '../../diagnosis/outage.ts';
 import { bugPlanSchema } from '../plan/schema.ts';
 import { isDay } from '../quarantine.ts';
 import { read } from '../schema/read.ts';
@@ -36,6 +37,7 @@ const causeBlock = block(
     rate: converted(text, rateOf),
     extent: map(integer(0, 1e12)),
     reach: deferred,
+    affects: nonEmpty(some(word(outageSizes))),
     operations: integer(1, 1e12),
     plan: deferred,
   },
@@ -172,11 +174,13 @@ function causeOf(field: Field): MeasuredCause {
     throw invalidValue(written, 'a crash needs its exit, message or frames', restore);
   const reach = memberOf(field, 'reach');
   const plan = readStored(bugPlanSchema, memberOf(field, 'plan'));
+  const lacksSize = !evidence.affects && noRecovery.some(id => symptoms.includes(id));
   return {
     trigger: trigger.filter(kind => kind !== none),
     symptoms,
     ...(fingerprint && { fingerprint }),
     ...evidence,
+    ...(lacksSize && { affects: inferredSizes({ symptoms, ...evidence }, plan.nodes), isSizeInferred: true }),
     ...(reach.value !== undefined && { reach: reach.value === 'all' ? 'all' : read(integer(0, 1e12), reach) }),
     plan,
   };

@@ -47,15 +47,16 @@ export function changedText(before: string | null, changes: BugChanges): string 
 }
 
 function asWritten(changes: BugChanges): Readonly<Record<string, object | string | number | undefined>> {
-  const causes = changes.causes?.map(({ trigger, symptoms, fingerprint, rate, extent, reach, operations, plan }) => ({
+  const causes = changes.causes?.map(({ trigger, symptoms, fingerprint, rate, extent, reach, ...rest }) => ({
     trigger: trigger.length === 0 ? none : trigger,
     symptoms,
     fingerprint: fingerprint ? { ...fingerprint, earlier: undefined } : none,
     rate: `${rate.failed} of ${rate.runs}`,
     extent,
     reach,
-    operations,
-    plan,
+    affects: rest.isSizeInferred ? undefined : rest.affects,
+    operations: rest.operations,
+    plan: rest.plan,
   }));
   return { ...changes, ...(causes && { causes }) };
 }

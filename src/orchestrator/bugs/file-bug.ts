@@ -7,6 +7,7 @@ import { wallTime } from '../../base/time.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
 import { type BugChanges, writeBug } from '../../config/bugs/write-bug.ts';
 import { type BugPlace, type Cause, symptomsOf, triggerInWords } from '../../diagnosis/known-bug.ts';
+import { isWithin } from '../../diagnosis/outage.ts';
 import type { BugPlan, BugRecord, MeasuredCause, Plan } from '../../run/plan.ts';
 import { fieldsWith } from '../../run/plan-fields.ts';
 import { reachesFurther } from '../../verdict/bugs/reach.ts';
@@ -44,9 +45,7 @@ export function fileBug(measured: Discovery, filing: Filing, { name, ...notes }:
   const same =
     bugs.find(bug => bug.name === name) ??
     bugs.find(bug =>
-      bug.causes.some(
-        each => isSameBug(each, cause) && (bug.name === measured.worsens || !reachesFurther(cause, each)),
-      ),
+      bug.causes.some(each => isSameBug(each, cause) && (bug.name === measured.worsens || !goesBeyond(cause, each))),
     ) ??
     bugs.find(bug => measured.recent.includes(bug.name) && bug.causes.some(each => isSymptomOf(each, measured)));
   if (!same) {
@@ -63,7 +62,9 @@ export function fileBug(measured: Discovery, filing: Filing, { name, ...notes }:
     };
     // A rare failure may only now have shown without a fault that it seemed to need.
     const hasty = bugs.find(
-      bug => measured.recent.includes(bug.name) && bug.causes.every(each => isWiderThan(cause, each)),
+      bug =>
+        measured.recent.includes(bug.name) &&
+        bug.causes.every(each => isWiderThan(cause, each) && hasSizes(cause, each)),
     );
     const isNamedByUser = hasty?.causes.every(each => nameOf(each) !== hasty.name);
     const file = hasty && isNamedByUser ? hasty.file : freeFile(folder, name ?? nameOf(cause));
@@ -86,7 +87,13 @@ function withCause(causes: readonly MeasuredCause[], cause: MeasuredCause): read
   const twin = alike.find(each => isWiderThan(cause, each) || isRefinedBy(each, cause));
   if (!twin) return [...causes, cause];
   const symptoms = [...new Set([...twin.symptoms, ...cause.symptoms])];
-  const joined = { ...cause, symptoms, extent: { ...twin.extent, ...cause.extent } };
+  const affects = [...new Set([twin, cause].flatMap(each => each.affects ?? []))];
+  const joined = {
+    ...cause,
+    symptoms,
+    extent: { ...twin.extent, ...cause.extent },
+    ...(affects.length > 0 && { affects }),
+  };
   return causes.map(each => (each === twin ? joined : each));
 }
 
@@ -97,7 +104,7 @@ function isRefinedBy(known: Cause, cause: Cause): boolean {
 
 /** It needs the same faults as the known cause, and has shown together with it. */
 function isSymptomOf(known: Cause, { cause, companions }: Measured): boolean {
-  const isAlike = hasSameTrigger(known, cause) && hasSameFingerprint(known, cause) && !reachesFurther(cause, known);
+  const isAlike = hasSameTrigger(known, cause) && hasSameFingerprint(known, cause) && !goesBeyond(cause, known);
   return isAlike && known.symptoms.some(symptom => companions.includes(symptom));
 }
 
@@ -120,6 +127,15 @@ function isSameBug(one: Cause, other: Cause): boolean {
 function isWiderThan(wide: Cause, narrow: Cause): boolean {
   const hasSymptoms = narrow.symptoms.every(symptom => symptomsOf(wide).includes(symptom));
   return hasSymptoms && hasSameFingerprint(wide, narrow) && wide.trigger.every(kind => narrow.trigger.includes(kind));
+}
+
+/** It is then another bug, with a file of its own. */
+function goesBeyond(cause: Cause, known: Cause): boolean {
+  return reachesFurther(cause, known) || !hasSizes(known, cause);
+}
+
+function hasSizes({ affects: known }: Cause, { affects = [] }: Cause): boolean {
+  return !known || affects.every(size => isWithin(size, known));
 }
 
 function hasSameTrigger(one: Cause, other: Cause): boolean {

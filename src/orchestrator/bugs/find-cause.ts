@@ -7,7 +7,14 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { commonFingerprint, type Fingerprint, formatOf } from '../../base/fingerprint.ts';
 import { countOf } from '../../base/text.ts';
-import { type Cause, type KnownBug, looksLike, triggerInWords, withoutWorkload } from '../../diagnosis/known-bug.ts';
+import {
+  type Cause,
+  type KnownBug,
+  looksLike,
+  type Symptom,
+  triggerInWords,
+  withoutWorkload,
+} from '../../diagnosis/known-bug.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import { entryOf } from '../../journal/entry.ts';
 import type { MeasuredCause, Plan, PlannedRun } from '../../run/plan.ts';
@@ -201,6 +208,7 @@ export function causeOf(
     trigger: trigger.toSorted(),
     symptoms: [withoutWorkload(violation.signature, planned.plan.workload)],
     ...(Object.keys(fingerprint).length > 0 && { fingerprint }),
+    ...(violation.affects && { affects: [violation.affects] }),
   };
 }
 
@@ -216,18 +224,25 @@ function violationsIn({ blocking, waived, plan }: CaseOutcome): readonly (Violat
   return [...blocking, ...waived].map(each => ({ ...each, symptom: withoutWorkload(each.signature, plan.workload) }));
 }
 
-/** A mere consequence is not enough: a stale read without faults does not show that a loss needs none. */
+/** A mere consequence is not enough: a stale read without faults does not show that a loss needs none. Nor is a smaller outage. */
 function shows(outcome: CaseOutcome, failure: Failure): boolean {
   const cause = commonCause(causeOf(failure, kindsIn(outcome.plan)), [outcome]);
-  const isMutual = (symptom: string): boolean =>
-    cause.symptoms.every(own => looksLike({ trigger: [], symptoms: [symptom] }, { symptom: own }));
-  return violationsIn(outcome).some(each => looksLike(cause, each) && isMutual(each.symptom));
+  const isMutual = ({ symptom, affects }: Symptom): boolean => {
+    const seen = { trigger: [], symptoms: [symptom], ...(affects && { affects: [affects] }) };
+    return cause.symptoms.every(own => looksLike(seen, { symptom: own, affects: failure.violation.affects }));
+  };
+  return violationsIn(outcome).some(each => looksLikeAtAnySize(cause, each) && isMutual(each));
+}
+
+function looksLikeAtAnySize(cause: Cause, seen: Symptom): boolean {
+  return looksLike(cause, { ...seen, affects: undefined });
 }
 
 function measure({ plan, outcomes }: Trial, cause: Cause, failure: Failure): Omit<Measured, 'isConfirmed'> {
-  const showing = outcomes.map(violationsIn).filter(all => all.some(each => looksLike(cause, each)));
+  const showing = outcomes.map(violationsIn).filter(all => all.some(each => looksLikeAtAnySize(cause, each)));
   // A symptom that does not follow from the failure needs experiments of its own.
-  const seen = showing.flat().filter(each => looksLike(cause, each));
+  const seen = showing.flat().filter(each => looksLikeAtAnySize(cause, each));
+  const affects = [...new Set([failure.violation, ...seen].flatMap(each => each.affects ?? []))];
   // The first run had other faults too, which may have done most of its damage.
   const fallback = seen.length > 0 ? 1 : (failure.violation.extent ?? 1);
   const extent: Record<string, number> = Object.fromEntries(cause.symptoms.map(id => [id, fallback]));
@@ -238,5 +253,6 @@ function measure({ plan, outcomes }: Trial, cause: Cause, failure: Failure): Omi
   const companions = showing.flat().map(({ symptom }) => symptom);
   const records = outcomes.flatMap(({ record }) => record ?? []);
   const reach = hasReach(cause) && { reach: measuredReach(cause, records) };
-  return { companions, cause: { ...cause, ...reach, symptoms: Object.keys(extent) }, plan, rate, extent, operations };
+  const measured = { ...cause, ...reach, ...(affects.length > 0 && { affects }), symptoms: Object.keys(extent) };
+  return { companions, cause: measured, plan, rate, extent, operations };
 }

@@ -6,6 +6,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { isCoarser } from '../../base/fingerprint.ts';
 import { guaranteeOf, nodeDied } from '../../checker/violations.ts';
 import { type BugMark, bugInWords, looksLike } from '../../diagnosis/known-bug.ts';
+import { sizesInWords } from '../../diagnosis/outage.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import type { Policy } from '../policy.ts';
 import type { Control, ControlRequest, Problem, RunRecord, ViolationProblem } from '../record.ts';
@@ -80,7 +81,7 @@ function withMark(
   { record, policy }: { readonly record: RunRecord; readonly policy: Policy },
 ): ViolationProblem {
   const bug = markOf(matches, record, policy);
-  if (!bug) return violation;
+  if (!bug) return withOtherSize(violation, record, policy);
   if (bug.state !== 'known') return { ...violation, bug };
   const causes = matches.filter(each => isActive(each.bug, policy)).map(({ cause }) => cause);
   const reach = reachBeyond(causes, violation, record);
@@ -92,6 +93,15 @@ function withMark(
   const returned = markOf(closed, record, policy);
   const sentence = `this is not the known bug ${bug.name}: that loses at most the last ${causes[0]?.reach} writes before the fault, but here ${reach} more followed a write that was lost`;
   return { ...violation, bug: returned ?? { state: 'different', sentence } };
+}
+
+function withOtherSize(violation: ViolationProblem, record: RunRecord, policy: Policy): ViolationProblem {
+  const { affects, ...unsized } = violation;
+  const alike =
+    affects && matchesIn({ ...record, problems: [unsized] }, policy).find(({ bug }) => isActive(bug, policy));
+  if (!alike?.cause.affects || !affects) return violation;
+  const sentence = `this is not the known bug ${alike.bug.name}: that affects ${sizesInWords(alike.cause.affects)}, but this affects ${sizesInWords([affects])}`;
+  return { ...violation, bug: { state: 'different', sentence } };
 }
 
 /** `matches` are those of one violation. */

@@ -74,8 +74,8 @@ export function excusedDivergence(policy: Policy, kinds: readonly string[]): num
   return policy.skipsControls ? 0 : Math.max(0, ...limits.map(tolerated));
 }
 
-export function symptomIn({ scope }: RunRecord, { signature, fingerprint }: ViolationProblem): Symptom {
-  return { symptom: withoutWorkload(signature, scope?.workload ?? ''), fingerprint };
+export function symptomIn({ scope }: RunRecord, { signature, fingerprint, affects }: ViolationProblem): Symptom {
+  return { symptom: withoutWorkload(signature, scope?.workload ?? ''), fingerprint, affects };
 }
 
 export function faultsBefore({ scope }: RunRecord, violation: ViolationProblem): readonly TriedFault[] {
