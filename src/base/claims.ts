@@ -42,6 +42,8 @@ export interface FaultNames {
 
 export interface Claims {
   readonly except: readonly ClaimException[];
+  /** The exits that it makes on purpose. The node is restarted, and every guarantee still applies. @default none */
+  readonly exits?: readonly ExitClaim[];
   /** Whether the store also recovers from the crash states that only POSIX allows. @default false */
   readonly posix?: boolean;
   /** The clock that its timers and leases follow. Only `wall-clock` excuses those that are late after a clock fault. @default 'monotonic' */
@@ -60,6 +62,16 @@ export interface ClaimException {
   /** @default all */
   readonly workloads?: readonly string[];
   readonly reason: string;
+}
+
+export interface ExitClaim {
+  readonly codes: readonly number[];
+  /** Fault families or kinds. */
+  readonly under: readonly string[];
+}
+
+export function isUnder(under: readonly string[], { kind, family, alsoInjects }: FaultNames): boolean {
+  return under.some(name => name === kind || name === family || name === alsoInjects);
 }
 
 export const strongClaims: Claims = { except: [] };

@@ -13,6 +13,7 @@ import {
   block,
   boolean,
   either,
+  integer,
   list,
   map,
   nonEmpty,
@@ -34,6 +35,14 @@ const claimException = block(
   { required: { guarantees: '', reason: '' } },
 );
 
+const exitClaim = block(
+  {
+    codes: nonEmpty(some(integer(0, 255))).describe('the exit codes'),
+    under: nonEmpty(some(text)).describe('fault families or kinds'),
+  },
+  { required: { codes: '', under: '' } },
+);
+
 const strong = before(
   field => {
     if (field.value === 'strong') return field.value;
@@ -51,6 +60,7 @@ const fraction = before(field => {
 
 const listed = block({
   except: list(claimException),
+  exits: list(exitClaim).describe('exits on purpose, after which the node is restarted (docs/guides/audit.md)'),
   posix: boolean.describe('also fail on crash states that only POSIX allows (docs/guides/crash-states.md)'),
   expiry: word(['monotonic', 'wall-clock']).describe(
     'the clock that timers and leases follow; wall-clock lets them be late after a clock fault (default: monotonic)',
@@ -73,15 +83,13 @@ export function faultNames(own: readonly FaultKind[]): readonly string[] {
 
 /** Names are checked at planning time, when custom faults and workloads are loaded. */
 export function checkClaims(
-  { except }: Claims,
+  { except, exits = [] }: Claims,
   own: { readonly faults: readonly FaultKind[]; readonly workloads: readonly { readonly name: string }[] },
 ): void {
   const faults = faultNames(own.faults).filter(name => name !== 'none');
   const workloads = [...own.workloads, ...allWorkloads].map(({ name }) => name);
-  for (const exception of except) {
-    for (const name of exception.under ?? [])
-      if (!faults.includes(name)) throw unknownName({ kind: 'fault', name }, faults);
-    for (const name of exception.workloads ?? [])
-      if (!workloads.includes(name)) throw unknownName({ kind: 'workload', name }, workloads);
-  }
+  for (const name of [...except, ...exits].flatMap(({ under = [] }) => under))
+    if (!faults.includes(name)) throw unknownName({ kind: 'fault', name }, faults);
+  for (const name of except.flatMap(exception => exception.workloads ?? []))
+    if (!workloads.includes(name)) throw unknownName({ kind: 'workload', name }, workloads);
 }

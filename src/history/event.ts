@@ -101,6 +101,8 @@ export interface FaultRecord {
   readonly changesClock?: boolean;
   /** Set for a clock fault if the store does not claim wall-clock expiry, so that its timers must be on time afterwards. */
   readonly keepsTimers?: boolean;
+  /** Set for the restart after a declared exit. It may lose what a kill loses, but does not test one. */
+  readonly followsExit?: boolean;
   /** The targets that it left with damaged files. They need not respond from then on. Missing in the `begin` event. */
   readonly damaged?: readonly NodeName[];
   /** Whether the fault was seen to take effect. Missing in the `begin` event. */

@@ -51,7 +51,7 @@ export function scopeOf(
     faults: Array.from(groupBy(windows, window => JSON.stringify(namesIn(window))).values(), own => ({
       ...namesIn(present(own[0])),
       ...(isMinority && { isMinority }),
-      effective: own.filter(({ fault }) => fault.tookEffect === true).length,
+      effective: own.filter(({ fault }) => fault.tookEffect === true && !fault.followsExit).length,
     })),
     applicable: {
       workloads: workloads.map(({ name }) => name),

@@ -6,6 +6,7 @@ import type { HistoryHeader } from '../history/event.ts';
 import { Recorder } from '../history/record/recorder.ts';
 import { allWorkloads, isNamesake } from '../workloads/catalogue.ts';
 import { isKnownByName } from './carried-out.ts';
+import { DeclaredExits } from './declared-exits.ts';
 import { Hits } from './hits.ts';
 import { watchLeadership } from './leadership-watch.ts';
 import { Activity } from './liveness/activity.ts';
@@ -18,6 +19,7 @@ import { Touched } from './touched.ts';
 export interface Recording {
   readonly recorder: Recorder;
   readonly hits: Hits;
+  readonly exits: DeclaredExits;
   readonly touched: Touched;
   readonly activity: Activity;
   readonly misconfiguration: MisconfigurationWatch;
@@ -27,6 +29,7 @@ export interface Recording {
 /** Disposing of the result closes the history. */
 export function startRecording(options: RunOptions): Recording & AsyncDisposable {
   const hits = new Hits();
+  const exits = new DeclaredExits(options);
   const touched = new Touched();
   const activity = new Activity(options.workload.backlog?.(), options.workload.readFunctions);
   const misconfiguration = new MisconfigurationWatch();
@@ -39,6 +42,7 @@ export function startRecording(options: RunOptions): Recording & AsyncDisposable
     onLines: options.onLines,
     onEvent(event) {
       hits.see(event);
+      exits.see(event);
       touched.see(event);
       activity.see(event);
       misconfiguration.see(event);
@@ -49,6 +53,7 @@ export function startRecording(options: RunOptions): Recording & AsyncDisposable
   return {
     recorder,
     hits,
+    exits,
     touched,
     activity,
     misconfiguration,

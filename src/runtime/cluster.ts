@@ -174,12 +174,33 @@ export interface ProcessState {
   readonly isDamaged?: true;
 }
 
+/** An exit that no panic, abort or signal caused. */
+export interface OrderlyExit {
+  readonly node: NodeName;
+  readonly code: number;
+  /** Whether a fault had restarted the node, and it never got ready. */
+  readonly isStarting: boolean;
+  /** Since any node was last paused. */
+  readonly sincePauseMs: number;
+}
+
+/** For a store that exits on purpose. */
+export interface ExitPolicy {
+  /** Whether the node is restarted, and the exit is no crash. */
+  readonly allows: (exit: OrderlyExit) => boolean;
+  /** Ends the wait for restarted nodes in `Cluster.crashes`. */
+  readonly signal: AbortSignal;
+}
+
 /** Control over the store's own process on a node. Every call is idempotent: killing a dead process is not an error. */
 export interface ProcessControl {
   /** How often nodes were started again since the last call. */
   readonly takeRestarts?: () => number;
   /** Until the result is called, a node is restarted after such a crash, which `Cluster.crashed` then does not announce. */
-  readonly survive?: (isKnown: (fingerprint: Crash['fingerprint'], node: NodeName) => boolean) => () => void;
+  readonly survive?: (
+    isKnown: (fingerprint: Crash['fingerprint'], node: NodeName) => boolean,
+    exits?: ExitPolicy,
+  ) => () => void;
   /** Sends SIGKILL: whatever was only in memory is lost. */
   kill(node: NodeName): Promise<void>;
   /** Sends SIGTERM, and SIGKILL if the process still runs after the grace period. Needs the capability `terminate`. */

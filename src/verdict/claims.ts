@@ -4,7 +4,7 @@
  * A history cannot show which of several faults caused a violation. So an exception excuses it only if it covers every fault that
  * may have; if it covers just some of them, the run is undecided. Audits and episodes never mix the two sorts.
  */
-import type { ClaimException, Claims, Guarantee } from '../base/claims.ts';
+import { type ClaimException, type Claims, type Guarantee, isUnder } from '../base/claims.ts';
 import { enumerate } from '../base/text.ts';
 import { guaranteeOf } from '../checker/violations.ts';
 import type { Problem, RunRecord } from './record.ts';
@@ -34,8 +34,7 @@ export function isExcepted(fault: NamedFault, claims: Claims | undefined): boole
 }
 
 function covers({ under = [], majority }: Pick<ClaimException, 'under' | 'majority'>, fault: NamedFault): boolean {
-  const names = [fault.kind, fault.family, fault.alsoInjects];
-  return under.some(name => names.includes(name)) && !(majority && fault.isMinority);
+  return isUnder(under, fault) && !(majority && fault.isMinority);
 }
 
 /** One problem for each unclaimed one that a fault without an exception may have caused as well. */

@@ -32,6 +32,7 @@ const violation = {
 export const exitSchema = z.literal(Object.values(exitCode));
 
 export const claimsSchema: z.ZodType<Claims> = z.object({
+  exits: z.array(z.object({ codes: z.array(z.int()), under: texts })).exactOptional(),
   posix: z.boolean().exactOptional(),
   expiry: z.enum(['monotonic', 'wall-clock']).exactOptional(),
   drift: z.number().positive().lt(1).exactOptional(),

@@ -41,6 +41,8 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsK
   readonly offsetMs?: number;
   /** A custom kind that is injected in place of the built-in one. */
   readonly kind?: string;
+  /** Called before the run, to change how the nodes behave. */
+  readonly onCluster?: (cluster: FakeCluster, clock: FakeClock) => void;
   readonly signal?: AbortSignal;
   readonly clock?: FakeClock;
   /** Whether it is decided as an episode of an audit. */
@@ -69,6 +71,7 @@ export async function runStore(store: Store, options: Options) {
     signal = new AbortController().signal,
     clock = new FakeClock(),
     isExploratory = false,
+    onCluster,
     running,
     observed,
     ...request
@@ -93,6 +96,7 @@ export async function runStore(store: Store, options: Options) {
     detectsDamage: damaged === 'exits',
     unsyncedPages: [...(unsyncedPages ?? [])],
   });
+  onCluster?.(cluster, clock);
   const paused = () => plan.nodes.filter(node => cluster.states.get(node)?.status === 'paused');
   const onEvent = (event: HistoryEvent) => {
     if (neverRecovers && event.type === 'fault' && event.fault.id === schedule.length) cluster.staysDead = true;

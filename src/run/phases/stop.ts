@@ -32,7 +32,7 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   all.push(inputs.healed.recovery.factsOf(run.userSignal.aborted));
   all.push({ notes: await closingNotes(run, inputs) });
   all.push({ doubts: open.takeDoubts?.() ?? [] });
-  const crashes = (await open.cluster.crashes?.()) ?? [];
+  const crashes = ((await open.cluster.crashes?.()) ?? []).map(crash => run.exits.withHint(crash));
   if (crashes[0]) all.push({ crashed: crashes[0].sentence, crashes });
   else if (crashSignal.aborted) all.push({ crashed: (crashSignal.reason as Error).message });
   const signalNotes = open.cluster.takeSignalNotes?.() ?? [];
@@ -83,6 +83,7 @@ async function closingNotes(run: StartedRun, { faults, healed }: Inputs): Promis
     faults.nemesis.failovers.notes(),
     stakesInWords(faults.nemesis.store.stakes) ?? [],
     tests?.notes ?? [],
+    run.exits.notes,
     await damageNotes(run),
     open.cluster.power?.limits?.() ?? [],
   ].flat();

@@ -16,6 +16,8 @@ export interface Crash {
   readonly fingerprint: Fingerprint;
   /** How often a node was restarted after it. Missing if it ended the run. */
   readonly restarts?: number;
+  /** Set if the node may have exited on purpose. */
+  readonly orderlyCode?: number;
 }
 
 export interface Death {

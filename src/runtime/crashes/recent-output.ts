@@ -78,23 +78,26 @@ export class RecentOutput {
   takeCrash(): Death | null {
     const lines = linesOf(this.text.slice(this.unseen));
     this.skip();
-    for (const [at, line] of lines.entries()) {
-      const [, number, name] = bySignal.exec(line) ?? [];
-      const signal = byShell.test(line) ? 'SIGSEGV' : (name?.toUpperCase() ?? null);
-      if (number || signal)
-        return { code: number ? 128 + Number(number) : null, signal, lines: lines.slice(0, at + 1) };
-      const trace = byCode.test(line) ? lastTrace(lines.slice(0, at)) : null;
-      if (trace && at - trace.end <= 3) return { lines: lines.slice(0, at + 1) };
-      if (!fatalReport.test(line)) continue;
-      const report = lines.slice(at, at + 60);
-      if (line.startsWith('terminate called')) return { signal: 'SIGABRT', lines: report };
-      // A program may begin a line of its own with these words.
-      if (!/^(panic|fatal error): /.test(line)) return { lines: report };
-      const panic = traceAt(report, 0);
-      if (panic?.frames.length && !panic.isRecovered) return { lines: report };
-    }
-    return null;
+    return crashIn(lines);
   }
+}
+
+export function crashIn(lines: readonly string[]): Death | null {
+  for (const [at, line] of lines.entries()) {
+    const [, number, name] = bySignal.exec(line) ?? [];
+    const signal = byShell.test(line) ? 'SIGSEGV' : (name?.toUpperCase() ?? null);
+    if (number || signal) return { code: number ? 128 + Number(number) : null, signal, lines: lines.slice(0, at + 1) };
+    const trace = byCode.test(line) ? lastTrace(lines.slice(0, at)) : null;
+    if (trace && at - trace.end <= 3) return { lines: lines.slice(0, at + 1) };
+    if (!fatalReport.test(line)) continue;
+    const report = lines.slice(at, at + 60);
+    if (line.startsWith('terminate called')) return { signal: 'SIGABRT', lines: report };
+    // A program may begin a line of its own with these words.
+    if (!/^(panic|fatal error): /.test(line)) return { lines: report };
+    const panic = traceAt(report, 0);
+    if (panic?.frames.length && !panic.isRecovered) return { lines: report };
+  }
+  return null;
 }
 
 function linesOf(text: string): readonly string[] {

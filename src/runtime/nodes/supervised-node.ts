@@ -9,8 +9,9 @@ import type { Nanos, NodeName } from '../../base/names.ts';
 import { cut } from '../../base/text.ts';
 import { type Clock, nanosPerMs, repeatUntil, sleep, withDeadline } from '../../base/time.ts';
 import { turns } from '../../base/turns.ts';
-import type { ProcessState } from '../cluster.ts';
+import type { OrderlyExit, ProcessState } from '../cluster.ts';
 import { type Death, lastWordsOf } from '../crashes/crash.ts';
+import { orderlyCodeOf } from '../crashes/orderly.ts';
 import type { Exit, NodeDriver, Readiness } from './driver.ts';
 import { uncaughtIn } from './uncaught.ts';
 
@@ -20,6 +21,9 @@ export interface Supervision {
   readonly closing: AbortSignal;
   readonly onRestart?: () => void;
   readonly onCrash: (sentence: string, death: Death, recovery?: Recovery) => void;
+  /** False while the cluster is set up. */
+  readonly isUnderTest: () => boolean;
+  readonly allowsExit: (exit: Omit<OrderlyExit, 'sincePauseMs'>) => boolean;
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
 }
@@ -40,6 +44,10 @@ interface Life {
   ending?: string;
   /** The code with which it exited, if the restart policy applies. */
   restartsAfter?: number;
+  /** Set once it has ended by an exit that the claims allow. */
+  isDeclared?: boolean;
+  /** Whether the process before it ended so. */
+  readonly followsExit?: boolean;
 }
 
 const firstProbeMs = 3;
@@ -52,6 +60,7 @@ const reportMs = 1_000;
 const lingersMs = 2_000;
 /** Many nodes open their port, fail to join and exit, so a restart policy still applies this long after they seemed ready. */
 const joinsWithinMs = 2_000;
+const exitLoopDelayMs = 500;
 
 export class SupervisedNode {
   readonly name: NodeName;
@@ -66,6 +75,8 @@ export class SupervisedNode {
   /** Null until the node has been ready. */
   private slowestStartMs: number | null = null;
   private hasRun = false;
+  private pausedAs: 'all' | 'main' | null = null;
+  private resumedAt: Nanos = -Infinity;
   /** Set while a sign of a crash waits to be checked. */
   private cancelCheck: (() => void) | null = null;
 
@@ -110,6 +121,7 @@ export class SupervisedNode {
     return this.inTurn(async () => {
       void this.checkChildren();
       this.life.isKilled = true;
+      this.pausedAs = null;
       await action();
       this.life.isOver = true;
     });
@@ -128,18 +140,52 @@ export class SupervisedNode {
 
   pause(what: 'all' | 'main' = 'all'): Promise<void> {
     return this.inTurn(async () => {
+      this.pausedAs = what;
       if (!this.awaitsAdoption) await this.driver.pause(what);
     });
   }
 
   resume(): Promise<void> {
-    return this.inTurn(() => this.driver.resume());
+    return this.inTurn(() => {
+      if (this.pausedAs) this.resumedAt = this.supervision.clock.now();
+      this.pausedAs = null;
+      return this.driver.resume();
+    });
+  }
+
+  get sincePauseMs(): number {
+    return this.pausedAs ? 0 : (this.supervision.clock.now() - this.resumedAt) / nanosPerMs;
   }
 
   /** Responds at once, even during another action. */
   async inspect(): Promise<ProcessState> {
     const state: ProcessState = this.awaitsAdoption ? { status: 'dead', pid: null } : await this.driver.inspect();
     return this.isDamaged ? { ...state, isDamaged: true } : state;
+  }
+
+  /** A declared exit is no death: faults see the state that the node will have again in a moment. */
+  async inspectAcrossExits(): Promise<ProcessState> {
+    const isKnown = ({ status }: ProcessState): boolean =>
+      status !== 'dead' || this.life.isKilled || this.life.ending !== undefined;
+    const limits = { clock: this.supervision.clock, withinMs: noticedWithinMs, everyMs: probeEveryMs };
+    const state = await repeatUntil(limits, () => this.inspect(), isKnown);
+    const returns = state.status === 'dead' && this.life.isDeclared && !this.life.isKilled;
+    return returns ? { status: this.pausedAs ? 'paused' : 'running', pid: null } : state;
+  }
+
+  /** At the end of a run, waits for the exit of a node that was just resumed, and until a restarted one has stayed up for a moment. */
+  async checkStaysUp(isOver: () => boolean): Promise<void> {
+    const { clock, onCrash } = this.supervision;
+    const isSettled = (): boolean => {
+      const { isKilled, isDeclared, followsExit, ending, readyAt = Infinity } = this.life;
+      if (isOver() || isKilled || (ending !== undefined && !isDeclared)) return true;
+      const since = Math.max(this.resumedAt, followsExit ? readyAt : -Infinity);
+      return !isDeclared && clock.now() >= since + joinsWithinMs * nanosPerMs;
+    };
+    const withinMs = (this.driver.readiness?.deadlineMs ?? 0) + noticedWithinMs;
+    if (await repeatUntil({ clock, withinMs, everyMs: probeEveryMs }, async () => isSettled(), Boolean)) return;
+    const lines = this.driver.output?.lines() ?? [];
+    onCrash(`${this.name} did not come back after a declared exit: ${lastWordsOf(lines)}`, { lines });
   }
 
   /** Runs an action before any later start. Rejects with `rule` unless the node is dead. */
@@ -204,33 +250,46 @@ export class SupervisedNode {
   }
 
   private async launchNow(signal?: AbortSignal): Promise<void> {
-    const life: Life = { isKilled: false, isOver: true };
+    const life: Life = { isKilled: false, isOver: true, followsExit: this.life.isDeclared === true };
     this.life = life;
     if (this.hasRun) this.supervision.onRestart?.();
-    const { exited } = await this.driver.launch(signal).catch(async (error: unknown) => {
+    const launched = await this.driver.launch(signal).catch(async (error: unknown) => {
       // At the first start, that is a mistake in the setup.
       if (this.hasRun && this.driver.earlyExit) await this.classify(life, this.driver.earlyExit);
-      throw error;
+      if (!life.isDeclared) throw error;
     });
+    if (!launched) return;
     this.hasRun = true;
     life.isOver = false;
-    void exited.then(
+    void launched.exited.then(
       exit => this.classify(life, exit),
       () => undefined,
     );
   }
 
   private async classify(life: Life, exit: Exit): Promise<void> {
-    const { clock, closing, onCrash } = this.supervision;
+    const { clock, closing, onCrash, isUnderTest, allowsExit } = this.supervision;
     const { code, sentence, at = clock.now() } = exit;
     life.isOver = true;
     const wasStarting = at < (life.readyAt ?? Infinity) + joinsWithinMs * nanosPerMs;
     const wasKilled = (life.isKilled || closing.aborted) && !exit.isSpontaneous;
     const death = { ...exit, lines: wasKilled ? [] : (this.driver.output?.lines() ?? []) };
+    const orderly = wasKilled ? undefined : orderlyCodeOf(death);
+    const isStarting = life.readyAt === undefined && !life.followsExit;
     if (wasKilled || this.isDamaged || this.excuses.size > 0 || (await exit.isExcused)) {
       // If no replacement comes, the node stays dead, and the start that heals it reports why.
       if (this.driver.restartsItself) this.inTurn(() => this.adoptAfter(life)).catch(() => undefined);
-    } else if (wasStarting && code !== null && this.driver.restarts?.allows(code)) {
+    } else if (orderly !== undefined && allowsExit({ node: this.name, code: orderly, isStarting })) {
+      life.isDeclared = true;
+      this.restartAfterExit(life, wasStarting && life.followsExit ? exitLoopDelayMs : 0).catch((error: Error) => {
+        if (!closing.aborted && this.life.ending === undefined) onCrash(error.message, {});
+      });
+    } else if (
+      wasStarting &&
+      code !== null &&
+      (orderly !== undefined || !isUnderTest()) &&
+      this.driver.restarts?.allows(code)
+    ) {
       life.restartsAfter = code;
       this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
         if (!closing.aborted) onCrash(error.message, death);
@@ -251,6 +310,21 @@ export class SupervisedNode {
     if (!this.needsSuccessor(ended)) return;
     await this.launchNow(this.supervision.closing);
     await this.driver.reconnect?.();
+  }
+
+  /** The fault that caused the exit may keep the node from getting ready, so other actions do not wait for that. */
+  private async restartAfterExit(ended: Life, delayMs: number): Promise<void> {
+    const { clock, closing: signal } = this.supervision;
+    await sleep(clock, delayMs, signal);
+    await this.inTurn(async () => {
+      await this.adoptAfter(ended);
+      if (this.pausedAs) await this.driver.pause(this.pausedAs);
+    });
+    const { life, driver } = this;
+    const isDone = async (): Promise<boolean> =>
+      life.isOver || !driver.readiness || (await this.probe(driver.readiness)) === null;
+    await repeatUntil({ clock, withinMs: Infinity, everyMs: 4 * probeEveryMs, signal }, isDone, Boolean);
+    if (!life.isOver) life.readyAt ??= clock.now();
   }
 
   private async recoverAfter(ended: Life): Promise<void> {
@@ -295,6 +369,7 @@ export class SupervisedNode {
       if (isLate() && readiness.unblock?.()) missing = await wait(deadlineMs);
       if (isLate()) await this.checkUncaught();
     }
+    if (life.isDeclared) return;
     if (life.restartsAfter !== undefined) return await this.restartAfter(life, signal);
     if (missing === null) {
       life.readyAt = clock.now();

@@ -9,8 +9,16 @@ import { crashKey } from '../../base/fingerprint.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Clock } from '../../base/time.ts';
 import { turns } from '../../base/turns.ts';
-import type { DiskControl, MemberControl, ProcessControl, ResourceControl, VersionControl } from '../cluster.ts';
+import type {
+  DiskControl,
+  ExitPolicy,
+  MemberControl,
+  ProcessControl,
+  ResourceControl,
+  VersionControl,
+} from '../cluster.ts';
 import { type Crash, type Death, fingerprintOf } from '../crashes/crash.ts';
+import { orderlyCodeOf } from '../crashes/orderly.ts';
 import { type SpareControl, spareControl } from '../spares.ts';
 import type { DamageControl } from '../storage.ts';
 import type { NodeDriver } from './driver.ts';
@@ -23,14 +31,14 @@ export class Supervisor {
     start: name => this.node(name).start(),
     pause: (name, what) => this.node(name).pause(what),
     resume: name => this.node(name).resume(),
-    inspect: name => this.node(name).inspect(),
+    inspect: name => (this.exitPolicies.length > 0 ? this.node(name).inspectAcrossExits() : this.node(name).inspect()),
     takeRestarts: () => {
       const { restarts } = this;
       this.restarts = 0;
       return restarts;
     },
-    survive: isKnown => {
-      this.survivors.add(isKnown);
+    survive: (isKnown, exits) => {
+      this.survivors.set(isKnown, exits);
       return () => void this.survivors.delete(isKnown);
     },
   };
@@ -42,7 +50,10 @@ export class Supervisor {
   private readonly supervision: Supervision;
   private restarts = 0;
   /** One for each run of a mix, and each must hear of a crash. */
-  private readonly survivors = new Set<(fingerprint: Crash['fingerprint'], node: NodeName) => boolean>();
+  private readonly survivors = new Map<
+    (fingerprint: Crash['fingerprint'], node: NodeName) => boolean,
+    ExitPolicy | undefined
+  >();
 
   constructor(clock: Clock, onLate: Supervision['onLate'] = () => undefined) {
     let announce: (sentence: string) => void = () => undefined;
@@ -50,17 +61,37 @@ export class Supervisor {
     const onCrash: Supervision['onCrash'] = (sentence, death, recovery) => {
       const fingerprint = fingerprintOf(death, [...this.nodes.keys()]);
       const key = crashKey(fingerprint);
-      const { restarts = 0, ...crash } = this.seen.get(key) ?? { sentence, fingerprint };
+      const orderlyCode = orderlyCodeOf(death);
+      const first: Crash = { sentence, fingerprint, ...(orderlyCode !== undefined && { orderlyCode }) };
+      const { restarts = 0, ...crash } = this.seen.get(key) ?? first;
       const endRun = (): void => {
         this.seen.set(key, crash);
         announce(sentence);
       };
-      if (!recovery || !Array.from(this.survivors, isKnown => isKnown(fingerprint, recovery.node)).includes(true))
+      if (
+        !recovery ||
+        !Array.from(this.survivors.keys(), isKnown => isKnown(fingerprint, recovery.node)).includes(true)
+      )
         return endRun();
       this.seen.set(key, { ...crash, restarts: restarts + 1 });
       recovery.begin().catch(endRun);
     };
-    this.supervision = { clock, closing: this.closing.signal, onCrash, onLate, onRestart: () => this.restarts++ };
+    this.supervision = {
+      clock,
+      closing: this.closing.signal,
+      onCrash,
+      onLate,
+      onRestart: () => this.restarts++,
+      isUnderTest: () => this.survivors.size > 0,
+      allowsExit: exit => {
+        const sincePauseMs = Math.min(...Array.from(this.nodes.values(), node => node.sincePauseMs));
+        return this.exitPolicies.map(({ allows }) => allows({ ...exit, sincePauseMs })).includes(true);
+      },
+    };
+  }
+
+  private get exitPolicies(): readonly ExitPolicy[] {
+    return [...this.survivors.values()].filter(policy => policy !== undefined);
   }
 
   /** The node is watched from its first start, which a node that already runs needs too. */
@@ -79,6 +110,9 @@ export class Supervisor {
 
   /** See `Cluster.crashes`. */
   async crashes(): Promise<readonly Crash[]> {
+    const isOver = (): boolean =>
+      this.exitPolicies.every(({ signal }) => signal.aborted) || [...this.seen.values()].some(each => !each.restarts);
+    await Promise.all(Array.from(this.nodes.values(), node => node.checkStaysUp(isOver)));
     await Promise.all(Array.from(this.nodes.values(), node => node.checkChildren()));
     return [...this.seen.values()];
   }

@@ -84,6 +84,7 @@ export class Pod implements NodeDriver, Disposable {
   /** Added to what is said of a failure, if its last start was out of order. */
   private disorder = '';
   private launches = 0;
+  private hasBeenReady = false;
   /** The container was paused by this pod. */
   private frozen = false;
   /** Keeps the engine responsive during that pause. */
@@ -101,7 +102,11 @@ export class Pod implements NodeDriver, Disposable {
       deadlineMs: options.readyDeadlineMs,
       unblock: () => options.order?.releasePeers(this.name) ?? false,
       log: options.log,
-      probe: options.ready,
+      probe: async signal => {
+        const missing = await options.ready(signal);
+        this.hasBeenReady ||= missing === null;
+        return missing;
+      },
       describe: async () =>
         (await openPorts(options.holder.shell).catch(() => 'its ports are not known')) + this.disorder,
     };
@@ -240,7 +245,10 @@ export class Pod implements NodeDriver, Disposable {
     const wasTrapped = this.wasTrapped?.().catch(() => false) ?? false;
     await log.ended();
     log.mark(`ended, exit code ${code}`);
-    const advice = code === 0 ? ' (a container stops when its program daemonises; a one-off job cannot be a node)' : '';
+    const advice =
+      code === 0 && !this.hasBeenReady
+        ? ' (a container stops when its program daemonises; a one-off job cannot be a node)'
+        : '';
     const sentence = `${this.name} exited with code ${code}${this.restarts.suffix}${this.disorder}${advice}: ${log.lastWords()}`;
     return { code, sentence, at, isExcused: (spec.mayEnd === true && code === 0) || wasTrapped };
   }
