@@ -5,7 +5,6 @@
 import type { Violation } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { unmetChecks } from '../history/liveness.ts';
-import type { FoundCase } from './finding.ts';
 
 export const outageSizes = ['replicas', 'keys', 'cluster'] as const;
 export type OutageSize = (typeof outageSizes)[number];
@@ -18,8 +17,10 @@ export const noRecovery: readonly Violation[] = [
   'write-not-visible',
 ];
 
+type Found = { readonly violation: Violation; readonly operations: readonly { readonly id: number }[] };
+
 /** Undefined for other violations. `found` are all cases of the history. */
-export function outageSize(history: History, id: Violation, found: readonly FoundCase[]): OutageSize | undefined {
+export function outageSize(history: History, id: Violation, found: readonly Found[]): OutageSize | undefined {
   if (!noRecovery.includes(id)) return undefined;
   if (id === 'replica-not-recovered') return 'replicas';
   const probe = history.liveness?.probe.status === 'probed' ? history.liveness.probe : null;

@@ -2,7 +2,7 @@
  * Decides whether the claims allow a node to exit now. They do during a fault that they name, and for a while afterwards: a deposed
  * leader may hear of its successor only when TCP retransmits. A restart opens no such window, so a node that keeps exiting ends the run.
  */
-import { type Claims, type ExitClaim, type FaultNames, isUnder } from '../base/claims.ts';
+import { type ExitClaim, type FaultNames, isUnder, strongClaims } from '../base/claims.ts';
 import type { Nanos, NodeName } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
 import { countOf, enumerate } from '../base/text.ts';
@@ -79,7 +79,7 @@ export class DeclaredExits {
 
   /** An exception for recovery allows any orderly exit. A node that refuses to start is what it describes, so that one stays down. */
   private claims({ isStarting }: Pick<OrderlyExit, 'isStarting'>): readonly Partial<ExitClaim>[] {
-    const { claims = { except: [] } as Claims, workload } = this.options.plan;
+    const { claims = strongClaims, workload } = this.options.plan;
     const exceptions = claims.except.filter(
       ({ guarantees, majority, workloads = [workload] }) =>
         guarantees.includes('recovery') && !majority && workloads.includes(workload),

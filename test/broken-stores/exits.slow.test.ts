@@ -63,7 +63,7 @@ async function runExiting(behaviour: Behaviour, options: Parameters<typeof runSt
       const output = new RecentOutput();
       const status = () => cluster.states.get(name)?.status;
       const become = (next: 'running' | 'paused' | 'dead') => void cluster.states.set(name, { status: next, pid: 1 });
-      let report = (_: Exit): void => undefined;
+      let report: (exit: Exit) => void = () => undefined;
       let starts = 0;
       function exit(): void {
         if (status() !== 'running') return;
