@@ -156,6 +156,11 @@ function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], polic
 }
 
 function withScope(verdict: Verdict, record: RunRecord, unclaimed: ReadonlyMap<Problem, ClaimException>): Verdict {
+  const crash = [...unclaimed.keys()]
+    .filter(isViolation)
+    .find(({ id, isSurvived }) => id === nodeDied.name && !isSurvived);
+  if (crash && verdict.verdict === 'vacuous')
+    return { ...verdict, title: 'A node died, which ended the run', reasons: [...crash.messages, ...verdict.reasons] };
   if (verdict.verdict !== 'pass' || !record.scope) return verdict;
   const observed = Array.from(
     unclaimed,

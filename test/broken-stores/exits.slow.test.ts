@@ -135,9 +135,10 @@ test('a panic, an abort or a signal ends the run, whatever the claims and the re
   const stores = fc.record({ ending: fc.constantFrom(...crashes), ...timing, hasRestartPolicy: fc.boolean() });
   await fc.assert(
     fc.asyncProperty(stores, pauses, fc.constantFrom(narrow, broad, undefined), async (store, faults, claims) => {
-      const { verdict, hasDied, exits } = await runExiting(store, { ...faults, claims });
+      const { verdict, title, hasDied, exits } = await runExiting(store, { ...faults, claims });
       expect(hasDied).toBe(exits > 0);
       expect(claims === broad ? ['fail', 'vacuous'] : ['fail']).toContain(verdict);
+      expect(title).toMatch(/^A node died/);
     }),
     { numRuns },
   );
