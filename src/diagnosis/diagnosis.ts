@@ -82,13 +82,15 @@ export function findingsOf(
     const doubtfulFirst = [...own.filter(({ doubt }) => doubt), ...own.filter(({ doubt }) => !doubt)];
     const bySignature = groupBy(violation === 'stale-read' ? doubtfulFirst : own, each => signatureOf(history, each));
     return Array.from(bySignature, ([signature, cases]): Finding => {
-      const { title = usual, shownAs = title, subject, doubt } = present(firstOfEachKey(history, cases)[0]);
+      const { title: special, shownAs, subject, doubt } = present(firstOfEachKey(history, cases)[0]);
       const reach = violation === 'lost-write' ? reachOf(history, cases) : [];
       const affects = subject === undefined && outageSize(history, violation, found);
+      const isWhole = violation === 'no-answer' && affects === 'cluster' && history.header.nodes.length > 1;
+      const title = special ?? (isWhole ? 'The whole cluster stopped responding' : usual);
       return {
         violation,
         signature,
-        title: violation === 'stale-read' ? (doubt ? staleOrLost.title : title) : shownAs,
+        title: violation === 'stale-read' ? (doubt ? staleOrLost.title : title) : (shownAs ?? title),
         ...casesOf(history, cases, subject === undefined ? counted(refusals, violation) : 0),
         ...(symptomKeys > 0 && subject === undefined && { symptomKeys }),
         ...(reach.length > 0 && { reach }),

@@ -173,6 +173,13 @@ test('a stopped history is checked by every built-in checker, and a healthy one 
   expect(violations).toContain('phantom');
 });
 
+test.each([
+  ['node', 'A replica stopped responding'],
+  ['all', 'The whole cluster stopped responding'],
+])('the headline says who is silent: %s', async (who, title) => {
+  expect((await runStore(...suffering({ symptom: 'silent', who, share: Infinity }))).title).toBe(title);
+});
+
 test('a simulated store passes exactly if it recovers in time', async () => {
   const keys = [0, 1, 2];
   const property = fc.asyncProperty(outages, async ({ symptom, who, share }) => {
