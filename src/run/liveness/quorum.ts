@@ -10,8 +10,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { withDeadline } from '../../base/time.ts';
 import { awaitStatus, forEachNode } from '../../fault/node-state.ts';
-import type { ProbeCheck } from '../../generator/probe.ts';
-import { Attempts, isSatisfied, type ProbeOptions, repeat, runProbe } from '../../generator/run-probe.ts';
+import { isSatisfied, type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import type { QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import { damagedIn } from '../damaged.ts';
@@ -20,6 +19,7 @@ import { awaitSettled } from '../phases/settle.ts';
 import { allowanceMs } from '../recovery/allowances.ts';
 import type { Stage } from '../stage.ts';
 import type { Leaders } from './leaders.ts';
+import { type Earlier, findChanged, type Outcome } from './read-earlier.ts';
 
 export interface QuorumOptions extends Stage {
   readonly probing: ProbeOptions;
@@ -32,14 +32,6 @@ export interface QuorumOptions extends Stage {
   readonly showsEachReplica: boolean;
   readonly wrapUp?: AbortSignal | undefined;
 }
-
-/** Checks of the data that the final reads returned, and the client that can make them. */
-export interface Earlier {
-  readonly probing: ProbeOptions;
-  readonly checks: readonly ProbeCheck[];
-}
-
-type Outcome = Pick<QuorumTurn, 'result' | 'attempts'>;
 
 /** The worst outcome of a turn, with that of each workload whose data failed. */
 interface SharedOutcome extends Outcome {
@@ -261,41 +253,4 @@ async function probeWithout(
   const failures = new Map(earlier.flatMap((each, at) => (outcomes[at] ? [[each, outcomes[at]] as const] : [])));
   const worst = outcomes.find(each => each?.result === 'lost') ?? outcomes.find(each => each !== null) ?? passed;
   return { ...worst, failures };
-}
-
-/** Returns null if the data is unchanged, or if its run was stopped meanwhile. */
-async function findChanged(earlier: Earlier, nodes: readonly NodeName[], deadlineMs: number): Promise<Outcome | null> {
-  for (const check of await unconfirmed(earlier, nodes)) {
-    const attempts = await readEarlier({ ...earlier.probing, nodes }, check, deadlineMs);
-    const has = (wanted: string): boolean => attempts.some(({ result }) => result === wanted);
-    if (earlier.probing.signal?.aborted) break;
-    if (!has('ok')) return { result: has('stale') ? 'lost' : 'unreadable', attempts };
-  }
-  return null;
-}
-
-/** The nodes share a first attempt at the checks, because a slow store takes seconds for them. Each stops at its first failure. */
-async function unconfirmed({ probing, checks }: Earlier, nodes: readonly NodeName[]): Promise<readonly ProbeCheck[]> {
-  const attempts = new Attempts(probing);
-  const waiting = [...checks];
-  const tryOn = async (node: NodeName): Promise<readonly ProbeCheck[]> => {
-    for (let check = waiting.shift(); check; check = waiting.shift())
-      if (!(await holdsOn(node, check, attempts))) return [check];
-    return [];
-  };
-  const failed = await Promise.all(nodes.map(tryOn));
-  return [...failed.flat(), ...waiting];
-}
-
-function holdsOn(node: NodeName, check: ProbeCheck, attempts: Attempts): Promise<boolean> {
-  return attempts.make(node, async client => ((await check(client)) ? 'ok' : 'stale'));
-}
-
-async function readEarlier(options: ProbeOptions, check: ProbeCheck, deadlineMs: number): Promise<Outcome['attempts']> {
-  const attempts = new Attempts(options);
-  await repeat(options, deadlineMs, async () => {
-    for (const node of options.nodes) if (await holdsOn(node, check, attempts)) return true;
-    return false;
-  });
-  return attempts.latest();
 }

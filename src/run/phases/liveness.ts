@@ -15,7 +15,6 @@ import { type FailedProbe, hasPassed, whyUnfounded } from '../rehearsal/unfounde
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import {
-  type Earlier,
   excusesPauses,
   hidesFollowers,
   partOfProof,
@@ -23,6 +22,7 @@ import {
   quorumGroups,
   type SharedProof,
 } from '../liveness/quorum.ts';
+import type { Earlier } from '../liveness/read-earlier.ts';
 import type { Recovery } from '../recovery/recovery.ts';
 import { Asker, type Attempt } from '../self-test/asker.ts';
 import type { Rehearsal } from './rehearsal.ts';

@@ -1,0 +1,54 @@
+/** Reads the earlier data back during a turn of the quorum proof. */
+import type { NodeName } from '../../base/names.ts';
+import type { ProbeCheck } from '../../generator/probe.ts';
+import { Attempts, type ProbeOptions, repeat } from '../../generator/run-probe.ts';
+import type { QuorumTurn } from '../../history/liveness.ts';
+
+/** Checks of the data that the final reads returned, and the client that can make them. */
+export interface Earlier {
+  readonly probing: ProbeOptions;
+  readonly checks: readonly ProbeCheck[];
+}
+
+export type Outcome = Pick<QuorumTurn, 'result' | 'attempts'>;
+
+/** Returns null if the data is unchanged, or if its run was stopped meanwhile. */
+export async function findChanged(
+  earlier: Earlier,
+  nodes: readonly NodeName[],
+  deadlineMs: number,
+): Promise<Outcome | null> {
+  for (const check of await unconfirmed(earlier, nodes)) {
+    const attempts = await readEarlier({ ...earlier.probing, nodes }, check, deadlineMs);
+    const has = (wanted: string): boolean => attempts.some(({ result }) => result === wanted);
+    if (earlier.probing.signal?.aborted) break;
+    if (!has('ok')) return { result: has('stale') ? 'lost' : 'unreadable', attempts };
+  }
+  return null;
+}
+
+/** The nodes share a first attempt at the checks, because a slow store takes seconds for them. Each stops at its first failure. */
+async function unconfirmed({ probing, checks }: Earlier, nodes: readonly NodeName[]): Promise<readonly ProbeCheck[]> {
+  const attempts = new Attempts(probing);
+  const waiting = [...checks];
+  const tryOn = async (node: NodeName): Promise<readonly ProbeCheck[]> => {
+    for (let check = waiting.shift(); check; check = waiting.shift())
+      if (!(await holdsOn(node, check, attempts))) return [check];
+    return [];
+  };
+  const failed = await Promise.all(nodes.map(tryOn));
+  return [...failed.flat(), ...waiting];
+}
+
+function holdsOn(node: NodeName, check: ProbeCheck, attempts: Attempts): Promise<boolean> {
+  return attempts.make(node, async client => ((await check(client)) ? 'ok' : 'stale'));
+}
+
+async function readEarlier(options: ProbeOptions, check: ProbeCheck, deadlineMs: number): Promise<Outcome['attempts']> {
+  const attempts = new Attempts(options);
+  await repeat(options, deadlineMs, async () => {
+    for (const node of options.nodes) if (await holdsOn(node, check, attempts)) return true;
+    return false;
+  });
+  return attempts.latest();
+}
