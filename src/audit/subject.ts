@@ -12,8 +12,9 @@ import { planRun } from '../config/plan/plan-run.ts';
 import type { RunRequest } from '../config/request.ts';
 import { storePromises } from '../config/store-promises.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
-import { auditNemesis } from '../verdict/quarantine.ts';
+import { auditNemesis } from '../base/names.ts';
 import { asSentBy } from '../run/carried-out.ts';
+import type { CutShape } from '../history/liveness.ts';
 import { mixOf } from '../run/mix/mix-plan.ts';
 import { describeSystem, type Plan, type PlannedRun, patientTimeoutMs } from '../run/plan.ts';
 import type { StoreFacts } from '../survey/facts.ts';
@@ -36,6 +37,7 @@ export interface Subject {
   readonly slower: number;
   /** Set once the store has been surveyed. */
   readonly facts?: StoreFacts | undefined;
+  readonly spentCuts?: PlannedRun['spentCuts'];
 }
 
 export async function subjectOf(name: string, asked: RunRequest): Promise<Subject> {
@@ -68,6 +70,7 @@ export async function subjectOf(name: string, asked: RunRequest): Promise<Subjec
     claims: request.claims ?? description?.claims?.(settings) ?? strongClaims,
     tuning: Object.fromEntries(tuning),
     slower: request.slower ?? chooseSystem(request).defaults.slower ?? 1,
+    spentCuts: new Set<CutShape>(),
   };
   await checkTuning(subject);
   return subject;
@@ -152,7 +155,7 @@ export async function planEpisode(
       };
     }),
   );
-  return { ...own, tuning: episode.tuning, plan: mixOf([own.plan, ...others]) };
+  return { ...own, tuning: episode.tuning, spentCuts: subject.spentCuts, plan: mixOf([own.plan, ...others]) };
 }
 
 async function planWorkload(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {

@@ -15,3 +15,6 @@ export type Key = string | number;
 
 /** Whole nanoseconds since the run began, on one monotonic clock. Exact up to 104 days. */
 export type Nanos = number;
+
+/** Stands for the nemesis of an audit in plans, reports and quarantine entries. */
+export const auditNemesis = 'audit';

@@ -10,6 +10,7 @@ import { type LivenessRecord, type ProbeAttempt, unmetChecks } from '../history/
 import type { Checker, CheckResult } from './checker.ts';
 import { collectAnomalies, type AnomalyDetails } from './anomalies/anomalies.ts';
 import { inMs } from './answer-times.ts';
+import { checkCuts } from './cuts.ts';
 import { showError } from './frequent-error.ts';
 import { checkQuorum } from './quorum.ts';
 import type { Verified } from './verified/verified.ts';
@@ -84,26 +85,34 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   if (rejected.length > 0) report('writes-unavailable', 'no node accepted a write to an existing key', rejected);
   for (const attempt of hung) report('unresponsive-node', `${attempt.node} responded to no write`, [attempt]);
   const quorum = probe.quorum && checkQuorum(probe.quorum);
-  if (quorum?.evidence) {
-    const { attempts } = quorum.evidence;
-    problems.push(quorum.summary);
+  const cuts = probe.quorum && checkCuts(probe.quorum);
+  const failed = quorum?.evidence ? { summary: quorum.summary, attempts: quorum.evidence.attempts } : cuts;
+  if (failed?.attempts) {
+    const { summary, attempts } = failed;
+    problems.push(summary);
     anomalies.add('replica-not-recovered', () =>
-      explain(quorum.summary, attempts, 'survive the loss of a minority, set quorum to off'),
+      explain(summary, attempts, 'survive the loss of a minority, set quorum to off'),
     );
   }
-  const parts =
-    accepted && problems.length === 0
-      ? [describeSuccess(probe, accepted), ...(quorum ? [quorum.summary] : [])]
-      : problems;
+  const proofs = (cuts && probe.quorum?.turns.length === 0 ? [cuts] : [quorum, cuts]).flatMap(
+    each => each?.summary ?? [],
+  );
+  const parts = accepted && problems.length === 0 ? [describeSuccess(probe, accepted), ...proofs] : problems;
   const summary = parts.join('; ');
   const stats = {
     status,
     writeMs: inMs(longest(writes)),
     checkMs: inMs(longest(checks)),
-    ...(quorum && { quorum: quorum.status }),
+    ...(quorum && { quorum: failed?.attempts ? 'broken' : quorum.status }),
+    ...(cuts?.isStall && { stall: cuts.summary }),
   };
   if (quorum?.status === 'unclear' && problems.length === 0)
     return { checker, validity: 'unknown', reason: 'unclear', detail: quorum.summary, summary: quorum.summary, stats };
+  const unread = probe.quorum?.basis === 'required' ? probe.quorum.unread : undefined;
+  if (unread !== undefined && problems.length === 0) {
+    const detail = `quorum is required, but no majority was asked for earlier data: ${unread}`;
+    return { checker, validity: 'unknown', reason: 'no-data', detail, summary: detail, stats };
+  }
   return { ...anomalies.result({ stats, summary, missing: null }), summary };
 }
 

@@ -22,7 +22,7 @@ const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
   lost: 'earlier data was missing or had changed',
 };
 
-export function checkQuorum({ basis, turns, skipped }: QuorumRecord): QuorumResult {
+export function checkQuorum({ basis, turns, skipped, unread }: QuorumRecord): QuorumResult {
   if (turns.length === 0)
     return { status: 'untested', summary: `quorums were not tested: ${skipped ?? 'no turn ran'}` };
   const failed = turns.filter(({ result }) => result !== 'ok');
@@ -43,7 +43,9 @@ export function checkQuorum({ basis, turns, skipped }: QuorumRecord): QuorumResu
   }
   if (failed[0]) return { status: 'untested', summary: `${describe(failed[0])}, which only quorum: required forbids` };
   const minorities = enumerate(turns.map(({ paused }) => paused.join('+')));
-  return { status: 'proven', summary: `it also worked with ${minorities} paused in turn` };
+  const summary = `it also worked with ${minorities} paused in turn`;
+  if (unread === undefined) return { status: 'proven', summary };
+  return { status: basis === 'required' ? 'untested' : 'proven', summary: `${summary}, but no earlier data was read` };
 }
 
 /** The nodes without which the store writes, but never when it depends on them. */

@@ -12,7 +12,7 @@ import { signaturesOf } from '../diagnosis/signature.ts';
 import { familyOf } from '../fault/family.ts';
 import type { Parameters } from '../fault/fault.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
-import { auditNemesis } from '../verdict/quarantine.ts';
+import { auditNemesis } from '../base/names.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { declaredFaults } from '../system/endpoints/command-fault.ts';
 import { roundKinds } from '../fault/rounds/rounds.ts';

@@ -16,7 +16,7 @@ import { findingIds } from '../checker/violations.ts';
 import { formatVersion, isFormatVersion, rejectNewerFormat } from '../base/format-version.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
-import { auditNemesis } from '../verdict/quarantine.ts';
+import { auditNemesis } from '../base/names.ts';
 import { descriptionOf, systemFor } from './systems.ts';
 import type { DescribedFault } from '../system/endpoints/stored.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';

@@ -272,7 +272,7 @@ const keys = {
     run: 'checks',
   }),
   quorum: key('quorum', word(quorumModes), {
-    help: 'after healing, pause minorities so that each replica is needed for a quorum; auto accepts a store that is not built to survive that (default: off, but auto in most audits)',
+    help: 'after healing, pause minorities so that each replica is needed for a quorum; required also isolates them; auto accepts a store that is not built to survive that (default: off, but auto in most audits)',
     flag: '--quorum <mode>',
     run: 'checks',
     audit: 'checks',

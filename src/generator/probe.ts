@@ -15,6 +15,8 @@ export interface Probe {
   readonly isConsumed?: boolean;
   /** Whether it touches nothing but the `key` of each operation. It is then tried before the faults too, as part of the history. @default false */
   readonly isIsolated?: boolean;
+  /** Whether the check of a write holds for good, and no later write could satisfy it. The quorum proof can then repeat it. @default false */
+  readonly isLasting?: boolean;
 }
 
 /** Whether this node shows the write. Repeated until it does, or the deadline passes. */

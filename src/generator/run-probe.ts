@@ -63,7 +63,7 @@ interface Offered {
   readonly accepted: ProbeCheck | boolean;
 }
 
-async function offerWrite(options: ProbeOptions): Promise<Offered> {
+export async function offerWrite(options: ProbeOptions): Promise<Offered> {
   const attempts = new Attempts(options);
   let accepted: Offered['accepted'] = false;
   await repeat({ ...options, unmet: 'no node accepted a write' }, options.writeDeadlineMs, async () => {

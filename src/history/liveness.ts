@@ -86,6 +86,35 @@ export interface QuorumTurn {
   readonly attempts: readonly ProbeAttempt[];
 }
 
+/** What passes between the majority and the rest. `deaf`: only what the rest sends. `partial`: only the links of one node. */
+export const cutShapes = ['isolated', 'deaf', 'partial', 'random'] as const;
+export type CutShape = (typeof cutShapes)[number];
+
+/** `unsteady`: some writes succeeded, but others were still accepted by no node after the deadline. */
+export const cutResults = ['ok', 'unsteady', 'no-write'] as const;
+
+/** One step of the quorum proof: the store is written to through a connected majority, while other links are cut. */
+export interface CutTurn {
+  readonly shape: CutShape;
+  readonly outside: readonly NodeName[];
+  readonly majority: readonly NodeName[];
+  /** Who led before the cut, if that is known. */
+  readonly leader?: NodeName;
+  /** The links that were cut, each in one direction. */
+  readonly links: readonly { readonly from: NodeName; readonly to: NodeName }[];
+  /** Whether a message was dropped. */
+  readonly tookEffect: boolean;
+  readonly result: (typeof cutResults)[number];
+  /** The longest wait for a write. */
+  readonly outage: Nanos;
+  /** How long the links were cut. */
+  readonly elapsed: Nanos;
+  /** For `no-write`: the attempts at that write. */
+  readonly attempts: readonly ProbeAttempt[];
+  /** The attempts that kept failing after the links were restored. */
+  readonly unrecovered?: readonly ProbeAttempt[];
+}
+
 /** Why the store is expected to survive: its configuration says so, or it replaced its leader during the run. */
 export const quorumBases = ['required', 'failover', 'none'] as const;
 
@@ -94,4 +123,7 @@ export interface QuorumRecord {
   readonly turns: readonly QuorumTurn[];
   /** For display: why there are no turns. */
   readonly skipped?: string;
+  readonly cuts?: readonly CutTurn[];
+  /** Set if the proof has read no earlier data. For display: the reason. */
+  readonly unread?: string;
 }

@@ -148,6 +148,7 @@ export const auditRecordSchema = z.object({
   functions: functionsSchema.exactOptional(),
   notes: z.array(text),
   caveats: z.array(text).exactOptional().describe('what its storage faults did not reach'),
+  stalls: z.array(text).exactOptional().describe('the partitions in which a connected majority made no progress'),
   obligations: z.array(settledSchema).exactOptional().describe('what the audit had to test, and what became of each'),
   baseline: z
     .object({

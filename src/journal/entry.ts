@@ -89,6 +89,7 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
       ...decision.observed.map(each => sightingOf(each, 'observed', record)),
     ],
     caveats: observed?.caveats,
+    stalls: observed?.stalls,
     crashState: observed?.crashState,
     verified,
     held: [...new Set(verified.map(({ guarantee }) => guarantee))],

@@ -130,6 +130,7 @@ export const executionSchema = purposeSchema.extend({
   begun: z.array(faultNamesSchema.extend({ effective: count, plannedAs: text.optional() })),
   violations: z.array(sighting),
   caveats: z.array(text).readonly().optional(),
+  stalls: z.array(text).readonly().optional(),
   crashState: z.object({ group: text, explanation: text.optional(), isControl: z.boolean().optional() }).optional(),
   /** The guarantees for which it is positive evidence, and the claimed ones that it violates or puts in doubt. */
   held: z.array(guarantee),

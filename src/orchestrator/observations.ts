@@ -26,12 +26,14 @@ export function observationsOf(planned: Planned, judgement: Judgement, facts: Ru
   const rejectedWith = (code: OperationErrorCode): readonly string[] =>
     unanswered.filter(name => coverage.errorCodes?.[name]?.includes(code));
   const faults = judgement.faults.map(({ fault }) => fault);
+  const stall = judgement.results.find(({ checker }) => checker === 'liveness')?.stats['stall'];
   return {
     operations: operationCount,
     succeeded: availability.total.ok,
     served: sum(served.map(({ count }) => count)),
     writes: coverage.writes.ok,
     ...{ caveats, work, stakes },
+    ...(typeof stall === 'string' && { stalls: [stall] }),
     phases: phasesOf(judgement),
     unanswered,
     unsupported: rejectedWith('not-supported'),

@@ -16,7 +16,7 @@ import type { Checker } from '../checker/checker.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { FaultKind, ScheduledFault } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { LivenessMode, QuorumMode } from '../history/liveness.ts';
+import type { CutShape, LivenessMode, QuorumMode } from '../history/liveness.ts';
 import type { NodeGroup } from '../runtime/cluster.ts';
 import type { Latency } from '../runtime/link/link-state.ts';
 import type { DescribedChoice } from '../system/described/described.ts';
@@ -184,6 +184,8 @@ export interface PlannedRun {
   readonly leaveRunning?: boolean;
   /** See `Policy`. */
   readonly isExploratory?: boolean;
+  /** The shapes that the quorum proofs of an audit need not try again. Its episodes add to it. */
+  readonly spentCuts?: Set<CutShape> | undefined;
   /** The bug files of its store. */
   readonly known?: KnownBugs;
   /** The known bugs of the run that this one repeats. */

@@ -34,6 +34,8 @@ export interface Observations {
   readonly suspects: Readonly<Record<string, readonly string[]>>;
   /** See `RunFacts`. */
   readonly caveats?: readonly string[] | undefined;
+  /** For display: the stalls during partitions that did not change the verdict; see `checker/cuts.ts`. */
+  readonly stalls?: readonly string[] | undefined;
   /** The crash state that it tried, unless a violation showed before that. */
   readonly crashState?:
     | { readonly group: string; readonly explanation?: string | undefined; readonly isControl?: boolean | undefined }

@@ -4,6 +4,7 @@
  * An entry is for one system with its settings and one set of nemeses: the same finding elsewhere is new. A plan that was
  * shrunk to no faults has lost the names of its nemeses, so every entry for its system applies to it.
  */
+import { auditNemesis } from '../base/names.ts';
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Finding, KnownFinding } from '../diagnosis/finding.ts';
 import { bugInWords } from '../diagnosis/known-bug.ts';
@@ -11,9 +12,6 @@ import { bugOfEntry } from './bugs/older.ts';
 import type { Policy } from './policy.ts';
 
 type Mark = Pick<Finding, 'quarantine' | 'knownElsewhere' | 'bug'>;
-
-/** Stands for the nemesis of an audit in plans, reports and quarantine entries. */
-export const auditNemesis = 'audit';
 
 export function resolveQuarantine(
   known: readonly KnownFinding[],

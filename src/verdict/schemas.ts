@@ -97,6 +97,7 @@ const observationsSchema: z.ZodType<Observations> = z.object({
   idleFaults: z.array(z.object({ kind: text, isDeclared: z.boolean(), hasFailed: z.boolean(), reason: text })),
   suspects: z.record(text, texts),
   caveats: z.array(text).readonly().optional(),
+  stalls: z.array(text).readonly().optional(),
   work: workSchema.optional(),
   stakes: stakesSchema.optional(),
   phases: phasesSchema.optional(),

@@ -51,7 +51,9 @@ test('a cluster fails exactly if a replica is stuck, and all nodes run afterward
     const store = redirecting(majority(request.nodes, node));
     const { violations, liveness, paused } = await runStore(store, { ...options, ...request });
     expect(violations).toEqual(node ? ['replica-not-recovered'] : []);
-    expect(liveness?.stats['quorum']).toBe(node ? 'broken' : 'proven');
+    // The new writes of the proof would hide what a counter has lost.
+    const readsNothing = request.workload === 'g-counter' && request.quorum === 'required';
+    expect(liveness?.stats['quorum']).toBe(node ? 'broken' : readsNothing ? 'untested' : 'proven');
     if (node && request.quorum === 'auto') expect(liveness?.summary).toMatch(new RegExp(`^${node} did not count`));
     expect(paused).toEqual([]);
   });
@@ -86,7 +88,10 @@ test.each(['rw-kv', 'g-set'])('in %s, a follower that takes over without the ear
   expect(liveness?.summary).toContain('earlier data was missing');
 });
 
-test.each(['rw-kv', 'recreate'])('a custom probe may overwrite the keys of %s', async name => {
+test.each([
+  ['rw-kv', 'pass', 'proven'],
+  ['recreate', 'vacuous', 'untested'],
+])('a custom probe may overwrite the keys of %s, which is then %s', async (name, ...expected) => {
   const keys = new Set();
   const store = except(({ phase, invocation }) => void (phase === 'main' && keys.add(invocation.key)));
   const probe = {
@@ -97,7 +102,7 @@ test.each(['rw-kv', 'recreate'])('a custom probe may overwrite the keys of %s', 
   };
   const workload = { ...workloadByName(name), name: 'custom', operationsOf: name, probe };
   const { verdict, liveness } = await runStore(store, { ...options, workload, referenceOf: name, quorum: 'required' });
-  expect([verdict, liveness?.stats['quorum']]).toEqual(['pass', 'proven']);
+  expect([verdict, liveness?.stats['quorum']]).toEqual(expected);
 });
 
 /** Evicts a paused node, and takes it back some time after it has resumed. It stops for good if it loses the majority of its members. */
@@ -138,13 +143,16 @@ test('an interruption resumes the paused nodes', async () => {
   expect([facts.interrupted, paused, violations]).toEqual([true, [], []]);
 });
 
-test.each([{ nodes: 2 }, { workload: 'queue' }])('a required proof that cannot run with %j says so', async request => {
-  const { liveness } = await runStore(
-    except(() => undefined),
-    { ...options, ...request, quorum: 'required' },
-  );
-  expect(liveness?.stats['quorum']).toBe('untested');
-});
+test.each([{ nodes: 2 }, { workload: 'queue' }])(
+  'a required proof that cannot run with %j is vacuous',
+  async request => {
+    const { verdict, liveness } = await runStore(
+      except(() => undefined),
+      { ...options, ...request, quorum: 'required' },
+    );
+    expect([verdict, liveness?.stats['quorum']]).toEqual(['vacuous', 'untested']);
+  },
+);
 
 /** The leader answers every read. When it is paused, `next` chooses among the running nodes. `n3` has missed every delete. */
 function electing(next: (running: string[], leader: string) => string, { missesDeletes = false } = {}): Store {

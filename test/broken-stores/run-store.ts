@@ -47,6 +47,8 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsK
   readonly clock?: FakeClock;
   /** Whether it is decided as an episode of an audit. */
   readonly isExploratory?: boolean;
+  /** Whether it stands for an audit's episode of elections. Its faults are then partitions. */
+  readonly isElections?: boolean;
   /** Further options of the run, and facts that its supervisor would add. */
   readonly running?: Partial<RunOptions>;
   readonly observed?: Partial<RunFacts>;
@@ -66,7 +68,16 @@ export async function runStore(store: Store, options: Options) {
     unsyncedPages,
     neverRecovers,
     offsetMs,
-    kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : offsetMs ? 'clock' : 'pause',
+    isElections,
+    kind = isElections
+      ? 'partition'
+      : damaged
+        ? 'corrupt-file'
+        : unsyncedPages
+          ? 'torn-write'
+          : offsetMs
+            ? 'clock'
+            : 'pause',
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
     clock = new FakeClock(),
@@ -85,8 +96,14 @@ export async function runStore(store: Store, options: Options) {
     ...fault,
     id: at + 1,
     parameters: damaged ? { mode: 'flip' } : offsetMs ? { offsetMs } : {},
+    ...(isElections && { parameters: { shape: 'isolate' }, endsOn: { writes: 1, withinMs: 100 } }),
   }));
-  const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
+  const plan = {
+    ...planned.plan,
+    nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`),
+    schedule,
+    ...(isElections && { nemesis: ['audit'] }),
+  };
   const original = referenceOf ? workloadByName(referenceOf) : workload;
   const backed = withBackups(reference ?? referenceFor(original, () => clock.now() / nanosPerMs));
   const respond = store(backed);
@@ -98,6 +115,10 @@ export async function runStore(store: Store, options: Options) {
   });
   onCluster?.(cluster, clock);
   const paused = () => plan.nodes.filter(node => cluster.states.get(node)?.status === 'paused');
+  const cutLinks = () => {
+    for (const rule of cluster.rules) cluster.bump(rule, { sent: 1, dropped: 1 });
+    return cluster.rules;
+  };
   const onEvent = (event: HistoryEvent) => {
     if (neverRecovers && event.type === 'fault' && event.fault.id === schedule.length) cluster.staysDead = true;
     if (event.type === 'fault') backed.onFault(event);
@@ -122,6 +143,7 @@ export async function runStore(store: Store, options: Options) {
             writes: isWrite(invocation, reads),
             nowMs: clock.now() / nanosPerMs,
             paused: paused(),
+            cut: cutLinks(),
             ...moment,
           }) ?? (await new Promise<never>(() => undefined)),
       }),
@@ -161,5 +183,6 @@ export async function runStore(store: Store, options: Options) {
     facts,
     error: error as OrdealError | null,
     paused: paused(),
+    cut: cluster.rules,
   };
 }

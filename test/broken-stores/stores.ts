@@ -1,9 +1,12 @@
 /** Three-node stores made of any reference implementation: each broken in one way, or healthy in an unusual one. */
 import type { Completion, Invocation, PhaseName } from '../../src/history/event.ts';
+import type { Link } from '../../src/runtime/cluster.ts';
 import type { Reference } from './reference.ts';
 
 export interface Request {
   readonly paused: readonly string[];
+  /** The links between nodes that are cut. */
+  readonly cut: readonly Link[];
   readonly node: string;
   readonly invocation: Invocation;
   readonly writes: boolean;

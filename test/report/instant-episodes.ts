@@ -37,7 +37,7 @@ export async function auditOf(out, episodes, options = {}) {
   return journal;
 }
 
-export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, role = 'episode' }) {
+export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, role = 'episode', observed }) {
   const schedule = kinds.map((kind, index) => ({ id: index + 1, kind, parameters: {} }));
   let alongside;
   for (const [workload, found] of Object.entries(runs)) {
@@ -49,7 +49,7 @@ export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, rol
       title: id,
     }));
     const each = { name: role === 'regression' ? 'plan' : name, planned, purpose: { role } };
-    const { directory } = instantRun(journal, each, { problems, ...(alongside && { alongside }) });
+    const { directory } = instantRun(journal, each, { problems, observed, ...(alongside && { alongside }) });
     alongside ??= journal.pathOf(directory);
   }
 }

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"io"
 	"log"
@@ -20,6 +21,10 @@ const requestTimeout = 5 * time.Second
 
 func main() {
 	log.SetFlags(log.Ltime | log.Lmicroseconds)
+	if len(os.Args) == 1 {
+		maelstrom()
+		return
+	}
 	id, err := strconv.ParseUint(os.Args[1], 10, 64)
 	must(err)
 	n := newNode(id, strings.Split(os.Args[2], ","), os.Args[3])
@@ -49,9 +54,7 @@ func main() {
 			w.WriteHeader(http.StatusMethodNotAllowed)
 			return
 		}
-		q := &request{command: c, deadline: time.Now().Add(requestTimeout), gone: r.Context(), done: make(chan answer, 1)}
-		n.requests <- q
-		a := <-q.done
+		a := n.serve(r.Context(), c)
 		w.Header().Set("content-type", "application/json")
 		w.WriteHeader(a.status)
 		if a.value != "" {
@@ -59,6 +62,12 @@ func main() {
 		}
 	})
 	log.Fatal(http.ListenAndServe(":8080", nil))
+}
+
+func (n *node) serve(gone context.Context, c command) answer {
+	q := &request{command: c, deadline: time.Now().Add(requestTimeout), gone: gone, done: make(chan answer, 1)}
+	n.requests <- q
+	return <-q.done
 }
 
 // compact gives equal JSON values equal texts; null and absent become "".

@@ -109,6 +109,9 @@ func newNode(id uint64, peers []string, dir string) *node {
 	if mutant == "lease-read" { // the lease is counted in ticks, and checked once per election timeout
 		c.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
+	if mutant == "deaf-leader" { // the library's default: a leader that hears nobody stays, and its heartbeats prevent an election
+		c.CheckQuorum = false
+	}
 	if mutant == "commit-old-term" { // one entry per message, as in Figure 8; the mistake itself is in the edit script
 		c.MaxSizePerMsg, c.MaxCommittedSizePerReady = 0, 1<<20
 	}

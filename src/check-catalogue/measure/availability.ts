@@ -15,6 +15,7 @@ import { type History, phaseStart } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { inMs, type Quantiles, quantiles } from '../../checker/answer-times.ts';
 import { askedUntil } from './asked-until.ts';
+import { majorityOutage } from './majority-outage.ts';
 import { type Recovery, recoveryInWords, slowestRecovery } from './recovery.ts';
 
 export interface Counts {
@@ -67,6 +68,12 @@ export const availability: Checker = {
       unit: 'duration',
       of: ({ recoveryMs }) => recoveryMs,
     },
+    outage: {
+      summary:
+        'longest time without a successful write while a majority of the nodes was connected; the run also tries partitions after healing',
+      unit: 'duration',
+      of: ({ outageMs }) => outageMs,
+    },
   },
   check,
 };
@@ -84,6 +91,7 @@ function check(history: History): CheckResult {
     ...(latency === null || !isTimed ? {} : { p50Ms: inMs(latency.p50), p99Ms: inMs(latency.p99) }),
     ...(longestGap === null || !isTimed ? {} : { longestGapMs: inMs(longestGap.to - longestGap.from) }),
     ...(recovery === null ? {} : { recoveryMs: inMs(recovery.time) }),
+    ...(isTimed && history.header.nodes.length > 0 && { outageMs: inMs(majorityOutage(history)) }),
   };
   if (history.operations.length === 0) {
     const detail = 'the history has no operations';

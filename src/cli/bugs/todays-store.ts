@@ -18,7 +18,7 @@ import { guaranteeOf } from '../../checker/violations.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
 import { bugPlanOf } from '../../orchestrator/bugs/file-bug.ts';
 import { fieldsWith } from '../../run/plan-fields.ts';
-import { auditNemesis } from '../../verdict/quarantine.ts';
+import { auditNemesis } from '../../base/names.ts';
 import { storeName } from '../../run/bug-place.ts';
 
 export interface Store {

@@ -2,7 +2,7 @@
  * What is printed while episodes run: of outcomes that are alike, only the first.
  */
 import { findingKey } from '../../journal/findings.ts';
-import { auditNemesis } from '../../verdict/quarantine.ts';
+import { auditNemesis } from '../../base/names.ts';
 import { isRoutine } from '../../verdict/verdict.ts';
 import { describeSystem } from '../../run/plan.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';

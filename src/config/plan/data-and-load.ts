@@ -15,9 +15,10 @@ export function dataAndLoad(request: RunRequest, workload: Workload): DataAndLoa
     atPlace(request, 'load', () =>
       chosen(load, loadPatterns, { kind: 'load', code: 'UNKNOWN_LOAD', optIn: ['impatience'] }),
     );
-  if (patterns?.includes('silence') && thresholds.some(text => /^\s*recovery\b/.test(text)))
+  const [gap] = thresholds.flatMap(text => /^\s*(recovery|outage)\b/.exec(text)?.[1] ?? []);
+  if (patterns?.includes('silence') && gap)
     throw conflict(
-      'recovery cannot be measured while the clients are silent',
+      `${gap} cannot be measured while the clients are silent`,
       'omit the threshold, or silence from load',
     );
   return {

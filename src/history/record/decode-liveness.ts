@@ -2,6 +2,9 @@
 import { isJsonObject } from '../../base/json-object.ts';
 import {
   attemptResults,
+  cutResults,
+  cutShapes,
+  type CutTurn,
   type LivenessRecord,
   type ProbeAttempt,
   probeStatuses,
@@ -30,11 +33,8 @@ export function decodeLiveness(line: Members): LivenessRecord {
 }
 
 function decodeQuorum(quorum: Members): QuorumRecord {
-  quorum.only(['basis', 'turns', 'skipped']);
-  const list = quorum.raw['turns'];
-  if (!Array.isArray(list) || !list.every(isJsonObject)) return quorum.mustBe('turns', 'a list of objects');
-  const turns = list.map((raw, position) => {
-    const turn = new Members(raw, `probe.quorum.turns.${position}.`);
+  quorum.only(['basis', 'turns', 'skipped', 'cuts', 'unread']);
+  const turns = objectsIn(quorum, 'turns').map(turn => {
     turn.only(['paused', 'needed', 'result', 'attempts']);
     return {
       paused: turn.strings('paused'),
@@ -47,14 +47,38 @@ function decodeQuorum(quorum: Members): QuorumRecord {
     basis: quorum.oneOf('basis', quorumBases),
     turns,
     ...('skipped' in quorum.raw && { skipped: quorum.string('skipped') }),
+    ...('cuts' in quorum.raw && { cuts: objectsIn(quorum, 'cuts').map(decodeCut) }),
+    ...('unread' in quorum.raw && { unread: quorum.string('unread') }),
   };
 }
 
+function decodeCut(cut: Members): CutTurn {
+  const observed = ['tookEffect', 'result', 'outage', 'elapsed', 'attempts', 'unrecovered'];
+  cut.only(['shape', 'outside', 'majority', 'leader', 'links', ...observed]);
+  return {
+    shape: cut.oneOf('shape', cutShapes),
+    outside: cut.strings('outside'),
+    majority: cut.strings('majority'),
+    ...('leader' in cut.raw && { leader: cut.string('leader') }),
+    links: objectsIn(cut, 'links').map(link => ({ from: link.string('from'), to: link.string('to') })),
+    tookEffect: cut.boolean('tookEffect'),
+    result: cut.oneOf('result', cutResults),
+    outage: cut.whole('outage'),
+    elapsed: cut.whole('elapsed'),
+    attempts: decodeAttempts(cut, 'attempts'),
+    ...('unrecovered' in cut.raw && { unrecovered: decodeAttempts(cut, 'unrecovered') }),
+  };
+}
+
+function objectsIn(parent: Members, name: string): readonly Members[] {
+  const list = parent.raw[name];
+  if (!Array.isArray(list) || !list.every(isJsonObject)) return parent.mustBe(name, 'a list of objects');
+  return list.map((raw, position) => new Members(raw, `${parent.prefix}${name}.${position}.`));
+}
+
 function decodeAttempts(probe: Members, name: string): readonly ProbeAttempt[] {
-  const list = probe.raw[name];
-  if (!Array.isArray(list) || !list.every(isJsonObject)) return probe.mustBe(name, 'a list of objects');
-  return list.map((raw, position) => {
-    const members = new Members(raw, `probe.${name}.${position}.`);
+  return objectsIn(probe, name).map(members => {
+    const { raw } = members;
     members.only(['node', 'result', 'count', 'elapsed', 'exchange', 'isOverQuota', 'servedBy']);
     return {
       node: members.string('node'),

@@ -14,7 +14,7 @@ export const maximumProcess = 0x7fff_ffff;
 export class Members {
   readonly raw: JsonObject;
   /** The path of the object in the line: `fault.` or empty. */
-  private readonly prefix: string;
+  readonly prefix: string;
 
   constructor(raw: JsonObject, prefix = '') {
     this.raw = raw;

@@ -45,6 +45,7 @@ export interface SummaryOptions extends Screen {
 /** With these limits, the headline fits on a screen of 24 rows. */
 const mostSentenceLines = 8;
 const mostNoteLines = 4;
+const mostStalls = 3;
 
 /** The end of `ordeal audit`. */
 export function summaryText(summary: AuditSummary, options: SummaryOptions): string {
@@ -56,8 +57,17 @@ export function summaryText(summary: AuditSummary, options: SummaryOptions): str
   ]);
   const lines = options.verbose ? (options.scope ?? []).flatMap(line => paragraph(line, options)) : [];
   const scope = lines.length === 0 ? [] : ['Scope', ...lines, ''];
-  const ending = [...headlineLines(headline, options), '', verdictLine(summary, options), ''];
+  const stalls = stallLines(summary, options);
+  const ending = [...headlineLines(headline, options), '', ...stalls, verdictLine(summary, options), ''];
   return ['', ...audits, ...scope, ...overviewLines(options), ...ending].join('\n');
+}
+
+/** A stall changes no verdict, so it would otherwise be missed. */
+function stallLines({ audits }: AuditSummary, screen: Screen): readonly string[] {
+  const lines = audits.flatMap(({ name, stalls = [] }) =>
+    stalls.slice(0, mostStalls).flatMap(stall => hanging(`○ Stall in ${name}: ${stall}`, screen)),
+  );
+  return lines.length === 0 ? [] : [...lines, "  To fail a gate on that, add --threshold 'outage < 8s'.", ''];
 }
 
 function overviewLines({ overview, ...screen }: SummaryOptions): readonly string[] {

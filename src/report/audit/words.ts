@@ -114,6 +114,7 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
   );
   return [
     { title: 'Guessed workloads', lines: guesses },
+    { title: 'Stalls', lines: audit.stalls ?? [] },
     ...changesOf(audit),
     { title: 'Work', lines: [...effortInWords(audit), ...sourcesInWords(audit)] },
     { title: 'What held, by row', lines: effortOfRows(audit) },

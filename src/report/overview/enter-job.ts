@@ -13,7 +13,7 @@ import {
   trackFile,
   trackFinding,
 } from '../../journal/nights/track.ts';
-import { auditNemesis } from '../../verdict/quarantine.ts';
+import { auditNemesis } from '../../base/names.ts';
 import { recognisable } from '../../journal/nights/status.ts';
 import { isJudged } from '../many-runs/cells.ts';
 import type { JobFacts, ReadFinding, ReadRun } from '../many-runs/rows.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { type EvidenceIndex, evidenceFolder, evidenceIndexFile } from '../../base/evidence.ts';
 import { orElse } from '../../base/or-else.ts';
-import { auditNemesis } from '../../verdict/quarantine.ts';
+import { auditNemesis } from '../../base/names.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import type { ReportData, RunFiles } from '../data.ts';
 import { readJsonFile } from '../../journal/directories/read-files.ts';

@@ -6,31 +6,31 @@
  *
  * Nodes are paused, not killed: that takes milliseconds, and loses nothing that is only in memory. All run again afterwards.
  * Some stores evict a paused node and count a majority of those that remain, so it must have rejoined before the next turn.
+ *
+ * The turns of `cuts.ts` follow.
  */
 import type { NodeName } from '../../base/names.ts';
 import { withDeadline } from '../../base/time.ts';
 import { awaitStatus, forEachNode } from '../../fault/node-state.ts';
 import { isSatisfied, type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
-import type { QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
+import type { CutTurn, QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import { damagedIn } from '../damaged.ts';
-import { deadlines, endDeadlineMs } from '../nemesis/heal.ts';
+import { endDeadlineMs } from '../nemesis/heal.ts';
 import { awaitSettled } from '../phases/settle.ts';
 import { allowanceMs } from '../recovery/allowances.ts';
 import type { Stage } from '../stage.ts';
-import type { Leaders } from './leaders.ts';
+import { type CutOptions, cutLinks, isAskedFor } from './cuts.ts';
 import { type Earlier, findChanged, type Outcome } from './read-earlier.ts';
+import { askLeaders, awaitRejoin, minoritySize } from './turns.ts';
 
-export interface QuorumOptions extends Stage {
-  readonly probing: ProbeOptions;
+export interface QuorumOptions extends CutOptions {
   /** That of each workload of the mix. */
   readonly earlier: readonly Earlier[];
-  readonly leaders: Leaders;
   /** Gets the nodes that have led while the data was read. */
   readonly shown: Set<NodeName>;
   /** Whether there is time to depose leaders until each node has led. */
   readonly showsEachReplica: boolean;
-  readonly wrapUp?: AbortSignal | undefined;
 }
 
 /** The worst outcome of a turn, with that of each workload whose data failed. */
@@ -46,19 +46,46 @@ export interface SharedProof extends QuorumRecord {
 
 const passed: Outcome = { result: 'ok', attempts: [] };
 
+const unreadable =
+  'no data of this workload is known to stay unchanged; run write-once alongside, or give a custom probe isLasting';
+
 /** Clusters that survived the loss of no minority. Later runs on them do not wait for that again. */
 const fragile = new WeakSet<Cluster>();
 
 export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> {
   const { plan, open, leaders } = options;
   const basis = plan.quorum === 'required' ? 'required' : leaders.hasFailedOver ? 'failover' : 'none';
-  const skipped = obstacleTo(options);
-  if (skipped !== null) return { basis, turns: [], skipped };
+  const obstacle = obstacleTo(options);
+  if (obstacle !== null) return { basis, turns: [], skipped: obstacle, unread: obstacle };
+  const skipped = whyNoPauses(options);
+  const turns = skipped === null ? await pauseMinorities(options, basis) : [];
+  const cuts: CutTurn[] = [];
+  for (const nodes of needsCuts(options, { basis, turns }) ? quorumGroups(open.cluster) : []) {
+    // A stall must not be blamed on the links if a node of the majority is still missing, unless the store was asked to survive.
+    const isWhole = (await awaitRejoin(options, nodes, 'second-look')).length === 0;
+    if (isWhole || isAskedFor(plan))
+    cuts.push(...(await cutLinks(options, nodes, basis)));
+  }
+  const unread = options.earlier.every(({ checks }) => checks.length === 0) && { unread: unreadable };
+  return { basis, turns, ...(skipped !== null && { skipped }), ...(cuts.length > 0 && { cuts }), ...unread };
+}
+
+async function pauseMinorities(options: QuorumOptions, basis: QuorumRecord['basis']): Promise<readonly Turn[]> {
+  const { plan, open } = options;
   const turns: Turn[] = [];
   for (const nodes of quorumGroups(open.cluster)) turns.push(...(await proveGroup(options, nodes, basis)));
   if (turns.every(({ result }) => result !== 'ok')) fragile.add(open.cluster);
   await awaitSettled(options, allowanceMs(plan, 'unsettled'));
-  return { basis, turns };
+  return turns;
+}
+
+/** Not after a required proof has failed, and not unasked in a store that seems to depend on one node. */
+function needsCuts({ plan, leaders, shapes }: QuorumOptions, { basis, turns }: QuorumRecord): boolean {
+  const hasSurvived = turns.every(({ result }) => result === 'ok');
+  if (shapes.length === 0) return false;
+  if (basis === 'required') return hasSurvived;
+  if (basis === 'failover' || isAskedFor(plan)) return true;
+  return turns.length > 0 && hasSurvived && leaders.latest === undefined;
 }
 
 /** The proof as one workload saw it. Only the workload that made the new writes gets the turns in which they failed. */
@@ -67,7 +94,8 @@ export function partOfProof(proof: SharedProof, own: Earlier, writer: Earlier): 
     if (failures) return [{ ...turn, ...(failures.get(own) ?? passed) }];
     return own === writer ? [turn] : [];
   });
-  return { ...proof, turns };
+  const { cuts, ...shared } = proof;
+  return { ...shared, turns, ...(cuts && own === writer && { cuts }) };
 }
 
 /** The groups that have a minority which can be paused. */
@@ -81,7 +109,11 @@ export function quorumGroups({ groups, nodes, capabilities }: Cluster): readonly
 function obstacleTo({ plan, open }: Stage): string | null {
   if (plan.attach !== undefined) return 'ordeal did not start these nodes';
   if (quorumGroups(open.cluster).length === 0) return 'that takes three nodes that can be paused';
-  if (damagedIn({ open }).length > 0) return 'a node has damaged files';
+  return damagedIn({ open }).length > 0 ? 'a node has damaged files' : null;
+}
+
+function whyNoPauses({ plan, open }: Stage): string | null {
+  if (plan.quorum === undefined) return 'quorum is not set';
   if (plan.quorum === 'required') return null;
   if (fragile.has(open.cluster)) return 'this cluster did not survive the loss of a minority before';
   return excusesPauses(plan) ? 'the claims have an exception for pauses' : null;
@@ -154,7 +186,8 @@ async function takeTurn(
   { paused, needed, canFail }: Pick<QuorumTurn, 'paused' | 'needed'> & { readonly canFail: boolean },
 ): Promise<Outcome | null> {
   const previous = turns.at(-1);
-  if (previous) await awaitRejoin(options, previous.paused);
+  // If they never do, this turn shows whether that matters.
+  if (previous) await awaitRejoin(options, previous.paused, 'second-look');
   if (options.signal.aborted) return null;
   const deadlineMs = allowanceMs(options.plan, canFail ? 'rejected-write' : 'second-look');
   const outcome = await whilePaused(options, paused, async () => {
@@ -166,20 +199,11 @@ async function takeTurn(
   return outcome;
 }
 
-/** The recorded roles may be a second old, so the nodes are asked. A store without roles names its leader in redirects. */
-async function noteLeader(
-  { open, leaders, shown, clock, signal }: QuorumOptions,
-  running: readonly NodeName[],
-): Promise<void> {
-  const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'a node' };
-  const ask = (node: NodeName) => withDeadline(limit, async stop => await open.role?.(node, stop)).catch(() => null);
-  const roles = await Promise.all(running.map(ask));
-  leaders.latest = running.find((_, at) => roles[at]?.leads) ?? leaders.latest;
+/** A store without roles names its leader in redirects. */
+async function noteLeader(options: QuorumOptions, running: readonly NodeName[]): Promise<void> {
+  const { leaders, shown } = options;
+  leaders.latest = (await askLeaders(options, running))[0] ?? leaders.latest;
   if (leaders.latest && running.includes(leaders.latest)) shown.add(leaders.latest);
-}
-
-function minoritySize(nodes: readonly NodeName[]): number {
-  return Math.floor((nodes.length - 1) / 2);
 }
 
 /** Largest minorities of neighbours. The first two are disjoint and spare the leader, so a healthy store needs no election. */
@@ -188,21 +212,6 @@ function minoritiesOf(nodes: readonly NodeName[], leader: NodeName | undefined):
   const order = nodes.toSorted((a, b) => Number(b === leader) - Number(a === leader));
   const starts = new Set([1, 1 + size, ...order.keys()]);
   return Array.from(starts, start => [...order, ...order].slice(start, start + size));
-}
-
-/** Waits until the store is formed and these nodes show a new write. If they never do, the next turn shows whether that matters. */
-async function awaitRejoin(options: QuorumOptions, resumed: readonly NodeName[]): Promise<void> {
-  const { plan, probing } = options;
-  const deadlineMs = allowanceMs(plan, 'second-look');
-  await awaitSettled(options, deadlineMs);
-  await runProbe({
-    ...probing,
-    readers: probing.readers.filter(node => resumed.includes(node)),
-    writers: probing.writers.filter(node => resumed.includes(node)),
-    settled: undefined,
-    writeDeadlineMs: deadlineMs,
-    checkDeadlinesMs: [deadlineMs / 3, deadlineMs],
-  });
 }
 
 async function whilePaused(

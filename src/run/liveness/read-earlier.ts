@@ -1,7 +1,7 @@
 /** Reads the earlier data back during a turn of the quorum proof. */
 import type { NodeName } from '../../base/names.ts';
-import type { ProbeCheck } from '../../generator/probe.ts';
-import { Attempts, type ProbeOptions, repeat } from '../../generator/run-probe.ts';
+import type { Probe, ProbeCheck } from '../../generator/probe.ts';
+import { Attempts, isSatisfied, type ProbeOptions, repeat, runProbe } from '../../generator/run-probe.ts';
 import type { QuorumTurn } from '../../history/liveness.ts';
 
 /** Checks of the data that the final reads returned, and the client that can make them. */
@@ -11,6 +11,20 @@ export interface Earlier {
 }
 
 export type Outcome = Pick<QuorumTurn, 'result' | 'attempts'>;
+
+/** For a workload whose final reads cannot be repeated: makes a write that every node shows, and returns its check. */
+export async function lastingChecks(probing: ProbeOptions): Promise<readonly ProbeCheck[]> {
+  if (!probing.probe.isLasting) return [];
+  const offered: (ProbeCheck | boolean)[] = [];
+  const write: Probe['write'] = async (client, fresh) => {
+    const check = await probing.probe.write(client, fresh);
+    offered.push(check);
+    return check;
+  };
+  const observed = await runProbe({ ...probing, probe: { write } });
+  const check = offered.at(-1);
+  return typeof check === 'function' && isSatisfied(observed) ? [check] : [];
+}
 
 /** Returns null if the data is unchanged, or if its run was stopped meanwhile. */
 export async function findChanged(

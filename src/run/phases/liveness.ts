@@ -4,6 +4,7 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
+import { checkCuts } from '../../checker/cuts.ts';
 import { checkQuorum } from '../../checker/quorum.ts';
 import { messageOf } from '../../client/client.ts';
 import { hasCue } from '../../fault/cue.ts';
@@ -12,6 +13,7 @@ import { allWorkloads } from '../../workloads/catalogue.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
 import { passedOn } from '../rehearsal/passed.ts';
 import { type FailedProbe, hasPassed, whyUnfounded } from '../rehearsal/unfounded.ts';
+import { isAskedFor, shapesFor } from '../liveness/cuts.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import {
@@ -22,7 +24,7 @@ import {
   quorumGroups,
   type SharedProof,
 } from '../liveness/quorum.ts';
-import type { Earlier } from '../liveness/read-earlier.ts';
+import { type Earlier, lastingChecks } from '../liveness/read-earlier.ts';
 import type { Recovery } from '../recovery/recovery.ts';
 import { Asker, type Attempt } from '../self-test/asker.ts';
 import type { Rehearsal } from './rehearsal.ts';
@@ -94,19 +96,29 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
   const led = [leader, ...(proof?.shown ?? [])];
   const unseen = inputs.reads.agreed ? unseenFollowers(run, led) : [];
   const own = probed.prover && proof?.results.get(probed.prover);
-  if (own) {
-    if (!signal.aborted) recorder.liveness('quorum' in own ? { ...record, quorum: own.quorum } : record);
-    const gaps = showsEachReplica(run) ? { caveats: unseen } : { notes: unseen };
-    return { facts: { ...gaps, errors: 'error' in own ? [own.error] : [] } };
-  }
-  if (proof === undefined && plan.quorum === 'required') {
-    const skipped = 'that takes replicas that agree, and a workload whose writes every node shows';
-    recorder.liveness({ ...record, quorum: { basis: 'required', turns: [], skipped } });
-  } else {
-    recorder.liveness(record);
-  }
+  const made = own && 'quorum' in own ? own.quorum : null;
+  const { quorum, caveats } = forRecord(run, proof ? made : impossibleProof(run, inputs.reads));
+  if (!(own && signal.aborted)) recorder.liveness({ ...record, ...(quorum && { quorum }) });
   // An audit lists the caveats of all its episodes, and another episode may make the proof.
-  return { facts: { notes: unseen } };
+  const gaps = own && showsEachReplica(run) ? { caveats: [...caveats, ...unseen] } : { caveats, notes: unseen };
+  return { facts: { ...gaps, errors: own && 'error' in own ? [own.error] : [] } };
+}
+
+/** Null unless a proof was asked for. */
+function impossibleProof({ plan }: StartedRun, { agreed }: FinalReads): QuorumRecord | null {
+  const skipped = 'that takes replicas that agree, and a workload whose writes every node shows';
+  if (plan.quorum === 'required') return { basis: 'required', turns: [], skipped, ...(agreed && { unread: skipped }) };
+  return isAskedFor(plan) ? { basis: 'none', turns: [], skipped } : null;
+}
+
+/** An audit chooses its own workloads, so an episode whose proof can read nothing still counts for its other checks. */
+function forRecord(
+  { plan, isExploratory }: StartedRun,
+  quorum: QuorumRecord | null,
+): { readonly quorum: QuorumRecord | null; readonly caveats: readonly string[] } {
+  if (!isExploratory || quorum?.basis !== 'required' || quorum.unread === undefined) return { quorum, caveats: [] };
+  const { unread, ...rest } = quorum;
+  return { quorum: rest, caveats: [`the quorum proof of ${plan.workload} read no earlier data: ${unread}`] };
 }
 
 /** Each turn costs an election, so an audit leaves them to its long episodes of elections. */
@@ -148,7 +160,7 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
       return checked.record;
     },
   });
-  return { record: probed.record, prover: agreed ? proverOf(run, probed, recovery) : null };
+  return { record: probed.record, prover: agreed ? await proverOf(run, probed, recovery) : null };
 }
 
 /** Ends the run if the probe has failed, and could not have passed without faults either. */
@@ -163,28 +175,31 @@ async function requireRehearsal(run: StartedRun, probed: FailedProbe): Promise<v
 }
 
 /** Only a store that works with all its nodes is tried with fewer. */
-function proverOf(run: StartedRun, { record, probing }: ProbedStore, recovery: Recovery): Prover | null {
+async function proverOf(run: StartedRun, { record, probing }: ProbedStore, recovery: Recovery): Promise<Prover | null> {
   const { plan, workload, open, activity, signal } = run;
   const { leaders } = activity;
   if (probing === null || record.visibility !== 'every-node' || signal.aborted) return null;
   // The proof injects further faults, so it ends with the budget. A run that has failed needs none.
   const hasTime = !run.wrapUp?.aborted && !run.violationProved?.aborted && !run.brokenBefore?.includes('recovery');
+  const shapes = shapesFor(run);
   const isWanted =
     plan.quorum === 'required' ||
+    (shapes.length > 0 && isAskedFor(plan)) ||
     (plan.quorum === 'auto' && hasTime && leaders.hasSeenFault && quorumGroups(open.cluster).length > 0);
   if (!isWanted || !hasPassed(record)) return null;
   const hasCustomProbe = !allWorkloads.some(each => each.probe === probing.probe);
   const checks = activity.earlier.checks({ functions: workload.functions, hasCustomProbe });
+  const lasting = checks.length === 0 && plan.quorum === 'required' ? await lastingChecks(probing) : [];
   const isExcused = excusesPauses(plan);
   return {
-    earlier: { probing, checks: isExcused ? [] : checks },
+    earlier: { probing, checks: isExcused ? [] : [...checks, ...lasting] },
     isExcused,
     isPreferred: checks.length > 0 && !workload.functions.includes('delete'),
     async prove(earlier, shown) {
-      const options = { ...run, probing, earlier, leaders, shown, showsEachReplica: showsEachReplica(run) };
+      const options = { ...run, probing, earlier, leaders, shown, shapes, showsEachReplica: showsEachReplica(run) };
       const checked = await recovery.until('quorum', async () => {
         const proof = await proveQuorum(options);
-        return { proof, isMet: checkQuorum(proof).status !== 'broken' };
+        return { proof, isMet: checkQuorum(proof).status !== 'broken' && !checkCuts(proof)?.attempts };
       });
       return checked.proof;
     },

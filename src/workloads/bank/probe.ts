@@ -6,6 +6,7 @@ import { unusedNumber } from '../../generator/trial.ts';
 const firstAccount = unusedNumber + 1_000_000;
 
 export const probe: Probe = {
+  isLasting: true,
   async write(writer, fresh) {
     const accounts = [firstAccount + 2 * fresh, firstAccount + 2 * fresh + 1];
     await writer.call({ f: 'transfer', key: null, value: [...accounts, 1] });

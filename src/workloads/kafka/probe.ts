@@ -4,6 +4,7 @@ import type { Probe } from '../../generator/probe.ts';
 
 export function logProbe(keys: readonly string[]): Probe {
   return {
+    isLasting: true,
     async write(writer, fresh) {
       const offsets: Record<string, unknown> = {};
       const messages = keys.map((key, position) => ({ key, value: fresh * keys.length + position }));

@@ -2,6 +2,7 @@
 import { type Probe, wasProcessed } from '../../generator/probe.ts';
 
 export const probe: Probe = {
+  isLasting: true,
   isIsolated: true,
   async write(writer, fresh) {
     const key = `probe-${fresh}`;

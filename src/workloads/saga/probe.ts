@@ -3,6 +3,7 @@ import type { Probe } from '../../generator/probe.ts';
 import { readAll } from '../shared/growing.ts';
 
 export const probe: Probe = {
+  isLasting: true,
   async write(writer, fresh) {
     await writer.call({ f: 'start', key: null, value: fresh });
     return async reader => {

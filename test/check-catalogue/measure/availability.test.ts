@@ -81,6 +81,7 @@ describe('availability', () => {
         p99Ms: 100,
         longestGapMs: 1200,
         recoveryMs: 400,
+        outageMs: 300,
       },
     });
     expect(result.summary).toMatchInlineSnapshot(

@@ -85,6 +85,7 @@ function selfTest({ read, write, remove, argumentFor = value => value }: DataTyp
 
 function probe({ read, write, argumentFor = value => value }: DataTypeOperations): Probe {
   return {
+    isLasting: true,
     async write(writer, fresh) {
       await writer.call({ f: write, key: fresh, value: argumentFor(fresh) });
       return async reader => {

@@ -8,6 +8,7 @@ const firstValue = 1_000_000;
 
 export function transactionProbe(writing: Writing): Probe {
   return {
+    isLasting: true,
     async write(writer, fresh) {
       await writer.call({ f: 'txn', key: null, value: [[writing, fresh, fresh]] });
       return async reader => {

@@ -1,0 +1,182 @@
+/**
+ * The turns of the quorum proof that cut links. A majority stays fully connected and must keep accepting writes, while the links of
+ * the nodes outside it are broken in one shape after another.
+ *
+ * Clean isolation comes first, as the control. A store that stalls behind it, as one with a fixed primary does, gets no other shape.
+ * Its failover also tells how long a cut must last until the store has noticed it.
+ *
+ * How it can mislead: over TCP, a one-way cut soon silences both directions, because no acknowledgement returns.
+ */
+import { auditNemesis, type NodeName } from '../../base/names.ts';
+import type { Random } from '../../base/random.ts';
+import { nanosPerMs, withDeadline } from '../../base/time.ts';
+import { hasCue } from '../../fault/cue.ts';
+import { LinkTable } from '../../fault/link-table.ts';
+import { networkFault } from '../../fault/network-fault.ts';
+import type { ProbeOptions } from '../../generator/run-probe.ts';
+import {
+  type CutShape,
+  cutShapes,
+  type CutTurn,
+  type ProbeAttempt,
+  type QuorumRecord,
+} from '../../history/liveness.ts';
+import type { Cluster, Link } from '../../runtime/cluster.ts';
+import { linkName } from '../../runtime/link/link-state.ts';
+import { deadlines } from '../nemesis/heal.ts';
+import { Ledger } from '../nemesis/ledger.ts';
+import type { StartedRun } from '../phases/phase.ts';
+import { allowanceMs } from '../recovery/allowances.ts';
+import { awaitRetransmissions } from '../recovery/grace.ts';
+import { keepWriting, outageBoundMs, type Progress } from './progress.ts';
+import { askLeaders, awaitRejoin, minoritySize, type TurnOptions } from './turns.ts';
+
+export interface CutOptions extends TurnOptions, Pick<StartedRun, 'random' | 'directory' | 'wrapUp' | 'spentCuts'> {
+  readonly shapes: readonly CutShape[];
+}
+
+type Cut = Pick<CutTurn, 'shape' | 'outside' | 'majority' | 'leader' | 'links'>;
+
+interface Sides extends Pick<CutTurn, 'outside' | 'majority'> {
+  readonly random: Random;
+}
+
+/** Whether a link of a node outside the majority stays open. */
+const isOpen: Readonly<Record<CutShape, (link: Link, sides: Sides) => boolean>> = {
+  isolated: ({ from, to }, { outside }) => outside.includes(from) && outside.includes(to),
+  deaf: ({ from }, { outside }) => outside.includes(from),
+  partial: ({ from, to }, { majority: [bridge] }) => from === bridge || to === bridge,
+  random: (_, { random }) => random.chance(0.5),
+};
+
+/** A cut lasts this many times as long as the slowest failover. */
+const holdFactor = 1.5;
+
+export function isAskedFor(plan: StartedRun['plan']): boolean {
+  return plan.quorum === 'required' || (plan.quorum !== 'off' && outageBoundMs(plan) !== null);
+}
+
+/** Each shape takes seconds, so an audit tries them after its elections: the fixed shapes once, and then a random one until that stalls. */
+export function shapesFor({ plan, isExploratory, spentCuts }: StartedRun): readonly CutShape[] {
+  const isAsked = isAskedFor(plan);
+  const hasElections = plan.schedule.some(fault => fault.kind === 'partition' && hasCue(fault));
+  if (!(hasElections && plan.nemesis.includes(auditNemesis)) && (isExploratory || !isAsked)) return [];
+  if (!spentCuts) return cutShapes;
+  const left = cutShapes.filter(shape => !spentCuts.has(shape));
+  if (!left.includes('isolated') || (left.length === 1 && !isAsked)) return [];
+  return left.length > 2 ? left.filter(shape => shape !== 'random') : left;
+}
+
+/** Stops at the first stall. */
+export async function cutLinks(
+  options: CutOptions,
+  nodes: readonly NodeName[],
+  basis: QuorumRecord['basis'],
+): Promise<readonly CutTurn[]> {
+  const { plan, open, shapes, spentCuts, wrapUp } = options;
+  const boundMs = outageBoundMs(plan);
+  const turns: CutTurn[] = [];
+  for (const shape of shapes.filter(each => hasShape(open.cluster, each))) {
+    const canFail = basis === 'required' && shape === 'isolated';
+    const deadlineMs = Math.max(boundMs ?? 0, allowanceMs(plan, canFail ? 'rejected-write' : 'second-look'));
+    const failovers = turns.filter(turn => turn.shape === 'isolated').map(({ outage }) => outage / nanosPerMs);
+    const holdMs = Math.min(deadlineMs, holdFactor * Math.max(0, ...failovers));
+    // A turn that decides nothing does not keep an audit from ending on time.
+    const signal = canFail || boundMs !== null || !wrapUp ? options.signal : AbortSignal.any([options.signal, wrapUp]);
+    for (const start of await startsOf(options, nodes, shape)) {
+      if (signal.aborted) return turns;
+      const cut = await chooseCut(options, { nodes, shape, start });
+      const writers = options.probing.nodes.filter(node => !cut.outside.includes(node));
+      const probing: ProbeOptions = { ...options.probing, nodes: writers, settled: undefined, signal };
+      const progress = await whileCut(options, cut, () => keepWriting(probing, { deadlineMs, holdMs }));
+      const unrecovered = await unmetAfterCut(options, cut.outside);
+      if (signal.aborted) return turns;
+      turns.push({ ...cut, ...progress, ...(unrecovered.length > 0 && { unrecovered }) });
+      if (progress.result === 'ok' && unrecovered.length === 0) continue;
+      // A failure must show again when its plan is shrunk.
+      if (!canFail && unrecovered.length === 0) spentCuts?.add(shape);
+      return turns;
+    }
+    if (shape === 'deaf' || shape === 'partial') spentCuts?.add(shape);
+  }
+  return turns;
+}
+
+/** A node that gets no faults would keep its links to the minority. */
+function hasShape({ capabilities, groups = [] }: Cluster, shape: CutShape): boolean {
+  const needsOneWay = shape === 'deaf' || shape === 'random';
+  const canCut = capabilities.has('partition') && groups.every(group => group.faults);
+  return canCut && (!needsOneWay || capabilities.has('one-way'));
+}
+
+/** Where the minorities start in the ring of nodes: at the leader and before it, or else so that each node is in one. */
+async function startsOf(options: CutOptions, nodes: readonly NodeName[], shape: CutShape): Promise<readonly number[]> {
+  const size = minoritySize(nodes);
+  const hasLeader = (await leaderOf(options, nodes)) !== undefined;
+  const starts = hasLeader ? [0, nodes.length - size] : [...nodes.keys()].filter(at => at % size === 0);
+  return shape === 'random' ? [options.random.fork('cut-start').pick(starts)] : starts;
+}
+
+/** A store without roles names its leader in redirects. */
+async function leaderOf(options: CutOptions, nodes: readonly NodeName[]): Promise<NodeName | undefined> {
+  const leading = await askLeaders(options, nodes);
+  if (leading.length === 0) return nodes.find(node => node === options.leaders.latest);
+  return leading.length === 1 ? leading[0] : undefined;
+}
+
+async function chooseCut(
+  options: CutOptions,
+  { nodes, shape, start }: { readonly nodes: readonly NodeName[]; readonly shape: CutShape; readonly start: number },
+): Promise<Cut> {
+  const leader = await leaderOf(options, nodes);
+  const order = nodes.toSorted((a, b) => Number(b === leader) - Number(a === leader));
+  const majority = [...order.slice(start), ...order.slice(0, start)];
+  const outside = majority.splice(0, minoritySize(nodes));
+  const sides = { outside, majority, random: options.random.fork('cut-links') };
+  const all = options.open.cluster.nodes.map(({ name }) => name);
+  const candidates = linksBetween(outside, all);
+  const broken = candidates.filter(link => !isOpen[shape](link, sides));
+  const links = broken.length > 0 ? broken : candidates.slice(0, 1);
+  return { shape, outside, majority: majority.toSorted(), ...(leader && { leader }), links };
+}
+
+/** In both directions. */
+function linksBetween(outside: readonly NodeName[], all: readonly NodeName[]): readonly Link[] {
+  const links = all.flatMap(from => all.filter(to => to !== from).map(to => ({ from, to })));
+  return links.filter(({ from, to }) => outside.includes(from) || outside.includes(to));
+}
+
+async function whileCut(
+  { open: { cluster }, clock, plan, directory }: CutOptions,
+  { shape, outside, links }: Cut,
+  task: () => Promise<Progress>,
+): Promise<Progress & Pick<CutTurn, 'tookEffect'>> {
+  const services = shape === 'isolated' ? (cluster.services ?? []) : [];
+  const toServices = outside.flatMap(node => linksBetween([node], [node, ...services]));
+  const fault = networkFault({
+    context: { cluster, clock, links: new LinkTable(cluster.network) },
+    rules: [...links, ...toServices].map(link => ({ ...link, cut: true })),
+    description: links.map(linkName).join(' '),
+    targets: outside,
+    effect: 'dropped',
+  });
+  const limit = { clock, deadlineMs: deadlines.beginMs, what: `the cut of ${fault.description}` };
+  const line = { ...fault, id: Math.max(0, ...plan.schedule.map(({ id }) => id)) + 1, kind: 'partition' };
+  using ledger = new Ledger(directory.ledger);
+  ledger.write({ ...line, phase: 'begin' });
+  try {
+    await withDeadline(limit, () => fault.begin());
+    const progress = await task();
+    return { ...progress, tookEffect: (await withDeadline(limit, () => fault.effect())).tookEffect };
+  } finally {
+    await withDeadline(limit, () => fault.end());
+    ledger.write({ ...line, phase: 'end' });
+  }
+}
+
+/** Returns the attempts that still fail when the store has had as long as after the faults. TCP's back-off does not count. */
+async function unmetAfterCut(options: CutOptions, outside: readonly NodeName[]): Promise<readonly ProbeAttempt[]> {
+  if ((await awaitRejoin(options, outside, 'second-look')).length === 0) return [];
+  await awaitRetransmissions(options);
+  return await awaitRejoin(options, outside, 'silent-node');
+}

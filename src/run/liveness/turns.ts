@@ -1,0 +1,48 @@
+/** What the turns of the quorum proof share, whether they pause nodes or cut links. */
+import type { NodeName } from '../../base/names.ts';
+import { withDeadline } from '../../base/time.ts';
+import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
+import { type ProbeAttempt, unmetChecks } from '../../history/liveness.ts';
+import { deadlines } from '../nemesis/heal.ts';
+import { awaitSettled } from '../phases/settle.ts';
+import { allowanceMs, type Symptom } from '../recovery/allowances.ts';
+import type { Stage } from '../stage.ts';
+import type { Leaders } from './leaders.ts';
+
+export interface TurnOptions extends Stage {
+  readonly probing: ProbeOptions;
+  readonly leaders: Leaders;
+}
+
+export function minoritySize(nodes: readonly NodeName[]): number {
+  return Math.floor((nodes.length - 1) / 2);
+}
+
+/** Returns the nodes that say that they lead. The recorded roles may be a second old. */
+export async function askLeaders({ open, clock, signal }: Stage, nodes: readonly NodeName[]): Promise<NodeName[]> {
+  const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'a node' };
+  const ask = (node: NodeName) => withDeadline(limit, async stop => await open.role?.(node, stop)).catch(() => null);
+  const roles = await Promise.all(nodes.map(ask));
+  return nodes.filter((_, at) => roles[at]?.leads);
+}
+
+/** Waits until the store is formed and these nodes show a new write. Returns the attempts that still fail at the deadline. */
+export async function awaitRejoin(
+  options: TurnOptions,
+  returned: readonly NodeName[],
+  symptom: Symptom,
+): Promise<readonly ProbeAttempt[]> {
+  const { plan, probing } = options;
+  const deadlineMs = allowanceMs(plan, symptom);
+  await awaitSettled(options, deadlineMs);
+  const observed = await runProbe({
+    ...probing,
+    readers: probing.readers.filter(node => returned.includes(node)),
+    writers: probing.writers.filter(node => returned.includes(node)),
+    settled: undefined,
+    writeDeadlineMs: deadlineMs,
+    checkDeadlinesMs: [deadlineMs / 3, deadlineMs],
+  });
+  const { stale, silent } = unmetChecks(observed);
+  return observed.writes.some(({ result }) => result === 'ok') ? [...stale, ...silent] : observed.writes;
+}
