@@ -3,17 +3,23 @@
  * what passes and what fails.
  */
 import { stringify } from 'yaml';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { packageFile } from '../../../base/package-files.ts';
 import { clusterMisses, hazelcastPort, hazelcastProtocol } from '../client/hazelcast.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../../../system/docker/description.ts';
 
-const { settings } = hazelcastProtocol;
+const settings = hazelcastProtocol.settings.extend({
+  'partial-partitions': z
+    .enum(['ignore', 'resolve'])
+    .default('ignore')
+    .describe('resolve: the master evicts one of two members that cannot reach each other'),
+});
 type Settings = z.output<typeof settings>;
 
 export const hazelcast = {
   ...hazelcastProtocol,
   summary: 'Hazelcast 5.3: data in memory, in maps or in the CP subsystem, which is replicated by Raft',
+  settings,
   oldRelease: () => ({ name: 'Hazelcast 5.3', year: 2023 }),
   claims: () => ({
     except: [
@@ -67,6 +73,9 @@ function configuration({ node, nodes, settings: chosen }: PodContext<Settings>):
       'hazelcast.merge.first.run.delay.seconds': 5,
       'hazelcast.merge.next.run.delay.seconds': 3,
       'hazelcast.wait.seconds.before.join': 1,
+      ...(chosen['partial-partitions'] === 'resolve' && {
+        'hazelcast.partial.member.disconnection.resolution.heartbeat.count': 5,
+      }),
       // Otherwise a member repeats an operation that may have taken effect.
       'hazelcast.operation.fail.on.indeterminate.state': true,
     },
