@@ -93,6 +93,18 @@ test('a threshold on outage is crossed exactly by a stall that outlasts it, even
   await fc.assert(property, { numRuns: fuzzRuns(24), seed: 1 });
 });
 
+test('writes that hang during an election do not make the outage as long as their timeout', async () => {
+  const hanging: Store = reference => {
+    const respond = electing({ ...usual, electionMs: 1_000 })(reference);
+    return request => {
+      const completion = respond(request);
+      return completion === unavailable ? null : completion;
+    };
+  };
+  const request = { ...options, timeout: '5s', convergeWithin: '10s', thresholds: ['outage < 2s'] };
+  expect((await runStore(hanging, request)).verdict).toBe('pass');
+});
+
 test('keys that stay stuck under a partial partition are a stall, although others can be written', async () => {
   const store = electing({ ...usual, defect: 'stuck-keys' });
   const { verdict, liveness } = await runStore(store, { ...options, quorum: 'required' });

@@ -18,8 +18,26 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function run(mutant: string) {
   using place = new Workplace();
-  const store = ['--bin', `env MUTANT=${mutant} ${join(folder, 'raftkv')}`, '--nodes', '3', '--workload', 'lin-kv'];
-  const gate = ['--fault', 'none', '--time-limit', '4s', '--converge-within', '8s', '--threshold', 'outage < 8s'];
+  const store = [
+    '--bin',
+    `env ELECTION_TICKS=4 MUTANT=${mutant} ${join(folder, 'raftkv')}`,
+    '--nodes',
+    '3',
+    '--workload',
+    'lin-kv',
+  ];
+  const gate = [
+    '--fault',
+    'none',
+    '--time-limit',
+    '3s',
+    '--timeout',
+    '2s',
+    '--converge-within',
+    '6s',
+    '--threshold',
+    'outage < 6s',
+  ];
   const { exit, stdout, stderr } = await place.ordeal('run', ...store, ...gate, '--seed', '1');
   return { exit, output: stdout + stderr };
 }

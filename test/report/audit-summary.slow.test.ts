@@ -215,9 +215,12 @@ test('a family counts as tested only with a result, although a fault of its kind
   expect(summaryText({ ...summary, audits }, screen)).toContain('Tested: lin-kv, under crash faults.');
 });
 
-test.each([[[]], [['lost-write']]])('a stall ends the screen of an audit that found %j, and is no finding', async found => {
-  const stalls = ['no write while n1→n2 was cut'];
-  const { audit, text, titles } = await resultOf({ ...kill({ 'lin-kv': found }), observed: { stalls } });
-  expect([audit.stalls, titles]).toEqual([stalls, found]);
-  expect(text.split('\n').slice(-5).join()).toContain(stalls[0]);
-});
+test.each([[[]], [['lost-write']]])(
+  'a stall ends the screen of an audit that found %j, and is no finding',
+  async found => {
+    const stalls = ['no write while n1→n2 was cut'];
+    const { audit, text, titles } = await resultOf({ ...kill({ 'lin-kv': found }), observed: { stalls } });
+    expect([audit.stalls, titles]).toEqual([stalls, found]);
+    expect(text.split('\n').slice(-5).join()).toContain(stalls[0]);
+  },
+);

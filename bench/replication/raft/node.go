@@ -9,7 +9,9 @@ import (
 	"hash/crc32"
 	"log"
 	"math/rand/v2"
+	"os"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -106,6 +108,9 @@ func newNode(id uint64, peers []string, dir string) *node {
 	c := &raft.Config{ID: id, HeartbeatTick: 1, ElectionTick: 10, Storage: n.log, Applied: n.applied,
 		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256, CheckQuorum: true, PreVote: true,
 		Logger: &raft.DefaultLogger{Logger: log.Default()}}
+	if ticks, err := strconv.Atoi(os.Getenv("ELECTION_TICKS")); err == nil {
+		c.ElectionTick = ticks
+	}
 	if mutant == "lease-read" { // the lease is counted in ticks, and checked once per election timeout
 		c.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}

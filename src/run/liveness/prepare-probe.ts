@@ -14,7 +14,7 @@ import { notConnected } from '../interpreter/connection.ts';
 import type { PlannedRun } from '../plan.ts';
 import { allowanceMs } from '../recovery/allowances.ts';
 import type { Recovery } from '../recovery/recovery.ts';
-import type { Asker } from '../self-test/asker.ts';
+import type { Asker, Attempt } from '../self-test/asker.ts';
 import type { Stage } from '../stage.ts';
 import type { Activity } from './activity.ts';
 import { declaredProbe } from './declared-probe.ts';
@@ -82,11 +82,11 @@ export function prepareProbe(context: ProbeContext): PreparedProbe | null {
     readers: servingNodes(context, isShared),
     // Where the workload also reads, a node that served clients may be a read-only replica.
     writers: readFunctions.length === 0 && activity.finalReaders.size === 0 ? servingNodes(context, false) : [],
-    async send(node, invocation) {
+    async send(node, invocation, stop) {
       activity.earlier.seeLate(invocation);
       const sentAt = clock.now();
-      const completion = await send(asker, node, invocation);
-      recovery.evidence.seeResponse(node, completion, sentAt);
+      const completion = await send(asker.ask(node, invocation, stop));
+      if (!stop?.aborted) recovery.evidence.seeResponse(node, completion, sentAt);
       return completion;
     },
     onRound: unmet => recovery.see(unmet === null ? null : { symptoms: ['rejected-write'], words: unmet }),
@@ -105,9 +105,9 @@ export function prepareProbe(context: ProbeContext): PreparedProbe | null {
   return { options, earlierWrites: declared ? { sample, nodes: intact } : null };
 }
 
-async function send(asker: Asker, node: NodeName, invocation: Invocation): Promise<Completion> {
+async function send(attempt: Promise<Attempt>): Promise<Completion> {
   try {
-    const { completion, isLate } = await asker.ask(node, invocation);
+    const { completion, isLate } = await attempt;
     return isLate ? { ...completion, errorCode: 'timeout' } : completion;
   } catch (error) {
     return notConnected(messageOf(error));

@@ -1,8 +1,9 @@
 /** Writes through a connected majority until it works steadily. One write would miss repeated elections, and keys that are stuck. */
 import { parseDurationMs } from '../../base/duration.ts';
+import type { Nanos } from '../../base/names.ts';
 import { nanosPerMs, sleep } from '../../base/time.ts';
 import { offerWrite, type ProbeOptions } from '../../generator/run-probe.ts';
-import type { CutTurn } from '../../history/liveness.ts';
+import type { CutTurn, ProbeAttempt } from '../../history/liveness.ts';
 import type { Plan } from '../plan.ts';
 
 export type Progress = Pick<CutTurn, 'result' | 'outage' | 'elapsed' | 'attempts'>;
@@ -10,6 +11,15 @@ export type Progress = Pick<CutTurn, 'result' | 'outage' | 'elapsed' | 'attempts
 /** So many writes in a row must be accepted at the first offer. */
 const steadyWrites = 20;
 const pauseMs = 20;
+/** A write that hangs is joined by so many others within its timeout, so that the end of an outage is seen sooner. */
+const mostWriters = 6;
+
+interface Offer {
+  readonly writes: readonly ProbeAttempt[];
+  /** When the first write was accepted, or else the last one given up. */
+  readonly endedAt: Nanos;
+  readonly accepted: ProbeAttempt | undefined;
+}
 
 /** The result means nothing after the abort. */
 export async function keepWriting(
@@ -20,20 +30,43 @@ export async function keepWriting(
   const start = clock.now();
   let { nodes } = options;
   let outage = 0;
-  for (let streak = 0; ; ) {
+  for (let count = 0, streak = 0; ; count++) {
     const since = clock.now();
-    const { writes } = await offerWrite({ ...options, nodes, writeDeadlineMs: deadlineMs });
-    outage = Math.max(outage, Math.round(clock.now() - since));
+    const { writes, accepted, endedAt } = await offer({ ...options, nodes, writeDeadlineMs: deadlineMs }, count === 0);
+    outage = Math.max(outage, Math.round(endedAt - since));
     const times = { outage, elapsed: Math.round(clock.now() - start) };
-    const accepted = writes.find(({ result }) => result === 'ok');
     if (!accepted) return { result: 'no-write', ...times, attempts: writes };
-    streak = accepted.count === 1 ? streak + 1 : 0;
+    streak = writes.some(each => each.result === 'ok' && each.count === 1) ? streak + 1 : 0;
     if (streak >= steadyWrites && times.elapsed >= holdMs * nanosPerMs) return { result: 'ok', ...times, attempts: [] };
     if (streak === 0 && since - start >= deadlineMs * nanosPerMs) return { result: 'unsteady', ...times, attempts: [] };
     // Another node of the majority may be without a leader, and would delay every write.
     nodes = [accepted.node, ...nodes.filter(node => node !== accepted.node)];
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
+}
+
+/** Returns the attempts of the first writer. It is stopped with the others only during the failover, because it may just be slow. */
+async function offer(options: ProbeOptions, isFailover: boolean): Promise<Offer> {
+  const { clock, nodes, operationTimeoutMs } = options;
+  const over = new AbortController();
+  const stop = AbortSignal.any([over.signal, ...(options.signal ? [options.signal] : [])]);
+  const wins: Pick<Offer, 'accepted' | 'endedAt'>[] = [];
+  const write = async (at: number): Promise<Offer['writes']> => {
+    if (at > 0) await sleep(clock, (at * operationTimeoutMs) / mostWriters, stop).catch(() => undefined);
+    const signal = at > 0 || isFailover ? stop : options.signal;
+    const { writes } = await offerWrite({
+      ...options,
+      nodes: [...nodes.slice(at % nodes.length), ...nodes.slice(0, at % nodes.length)],
+      send: async (node, invocation) => (signal?.aborted ? { type: 'fail' } : options.send(node, invocation, signal)),
+      ...(signal && { signal }),
+    });
+    const accepted = writes.find(({ result }) => result === 'ok');
+    if (accepted) wins.push({ accepted, endedAt: clock.now() });
+    if (accepted || at === 0) over.abort();
+    return writes;
+  };
+  const [writes = []] = await Promise.all(Array.from({ length: mostWriters }, (_, at) => write(at)));
+  return { writes, ...(wins[0] ?? { accepted: undefined, endedAt: clock.now() }) };
 }
 
 /** The greatest bound of the thresholds on `outage`, or null. A stall must be watched for that long. */

@@ -63,8 +63,7 @@ export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> 
   for (const nodes of needsCuts(options, { basis, turns }) ? quorumGroups(open.cluster) : []) {
     // A stall must not be blamed on the links if a node of the majority is still missing, unless the store was asked to survive.
     const isWhole = (await awaitRejoin(options, nodes, 'second-look')).length === 0;
-    if (isWhole || isAskedFor(plan))
-    cuts.push(...(await cutLinks(options, nodes, basis)));
+    if (isWhole || isAskedFor(plan)) cuts.push(...(await cutLinks(options, nodes, basis)));
   }
   const unread = options.earlier.every(({ checks }) => checks.length === 0) && { unread: unreadable };
   return { basis, turns, ...(skipped !== null && { skipped }), ...(cuts.length > 0 && { cuts }), ...unread };

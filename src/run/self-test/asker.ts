@@ -1,6 +1,6 @@
 /**
- * Asks the nodes one operation after the other, each through a client of its own, and keeps what a person needs to find
- * a mistake in the client.
+ * Asks each node through a client of its own, and keeps what a person needs to find a mistake in the client. A request to a node whose
+ * client is busy gets another one.
  */
 import { OrdealError } from '../../base/errors.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
@@ -45,9 +45,11 @@ export interface Attempt {
 
 /** A process of the history, and its client once that is connected. */
 interface Asking {
+  readonly node: NodeName;
   readonly process: ProcessId;
   /** Whether it is the first process for its node. */
   readonly isFirst: boolean;
+  isBusy: boolean;
   client: Client | null;
 }
 
@@ -55,8 +57,7 @@ export class Asker implements AsyncDisposable {
   /** Higher than the number of every process so far. */
   nextProcess: ProcessId = 0;
   private readonly options: AskerOptions;
-  /** One for each node that was asked. */
-  private readonly asking = new Map<NodeName, Asking>();
+  private readonly asking = new Set<Asking>();
   private readonly asked = new Set<NodeName>();
   private startNanos: Nanos = 0;
   /**
@@ -74,37 +75,42 @@ export class Asker implements AsyncDisposable {
     };
   }
 
-  /** Throws only an `OrdealError`: the client cannot even be started. */
-  async ask(node: NodeName, invocation: Invocation): Promise<Attempt> {
+  /** Throws only an `OrdealError`: the client cannot even be started. `stop` aborts this request alone. */
+  async ask(node: NodeName, invocation: Invocation, stop?: AbortSignal): Promise<Attempt> {
     const { recorder } = this.options;
-    const asking = this.asking.get(node) ?? {
+    const signal = stop ? AbortSignal.any([this.options.signal, stop]) : this.options.signal;
+    const asking = [...this.asking].find(each => each.node === node && !each.isBusy) ?? {
+      node,
       process: this.nextProcess++,
       isFirst: !this.asked.has(node),
+      isBusy: false,
       client: null,
     };
     this.asked.add(node);
-    this.asking.set(node, asking);
+    this.asking.add(asking);
+    asking.isBusy = true;
     recorder?.invoke({ process: asking.process, node, ...invocation });
-    const { completion, isLate } = await this.carryOut(asking, node, invocation);
+    const { completion, isLate } = await this.carryOut(asking, invocation, signal);
     recorder?.complete(asking.process, completion);
     this.options.onCompletion?.(completion, node);
     const transcript = asking.client?.transcript?.() ?? null;
     const hasEnded = asking.client === null || asking.client.ended === true;
-    if (completion.type === 'info' || hasEnded) await this.leave(node);
+    if (completion.type === 'info' || hasEnded) await this.leave(asking);
+    asking.isBusy = false;
     const isNonsense = hasEnded && transcript?.program !== undefined && transcript.answer !== null;
     const attempt = { node, invocation, completion, transcript, isLate, isNonsense };
-    if (!this.options.signal.aborted) this.options.onAttempt?.(attempt);
+    if (!signal.aborted) this.options.onAttempt?.(attempt);
     return attempt;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.asking.keys()].map(node => this.leave(node)));
+    await Promise.all([...this.asking].map(asking => this.leave(asking)));
   }
 
-  private async carryOut(asking: Asking, node: NodeName, invocation: Invocation) {
-    const { clock, signal, operationTimeoutMs } = this.options;
+  private async carryOut(asking: Asking, invocation: Invocation, signal: AbortSignal) {
+    const { clock, operationTimeoutMs } = this.options;
     try {
-      asking.client ??= await this.noteStart(asking, this.connect(node, asking.process));
+      asking.client ??= await this.noteStart(asking, this.connect(asking.node, asking.process));
     } catch (error) {
       if (error instanceof OrdealError) throw error;
       return { completion: failedToConnect(error), isLate: false };
@@ -142,9 +148,7 @@ export class Asker implements AsyncDisposable {
     });
   }
 
-  private async leave(node: NodeName): Promise<void> {
-    const client = this.asking.get(node)?.client;
-    this.asking.delete(node);
-    if (client) await closeClient(client, this.options.clock);
+  private async leave(asking: Asking): Promise<void> {
+    if (this.asking.delete(asking) && asking.client) await closeClient(asking.client, this.options.clock);
   }
 }
