@@ -46,6 +46,7 @@ const unchangedDefaults: Record<string, Settings> = {
   },
   mongodb: { compression: 'default', 'log-size': '16MB', retries: 'off' },
   ferretdb: { retries: 'off' },
+  hazelcast: { 'partial-partitions': 'ignore' },
   consul: { 'catch-up-entries': 'auto' },
   rabbitmq: { segments: 'default' },
   cassandra: { storage: 'default', compression: 'none', memtables: 'default', tombstones: 'default' },
