@@ -6,7 +6,7 @@
  */
 import { type ClaimException, type Claims, type Guarantee, isUnder } from '../base/claims.ts';
 import { enumerate } from '../base/text.ts';
-import { guaranteeOf } from '../checker/violations.ts';
+import { guaranteeOf, nodeDied } from '../checker/violations.ts';
 import type { Problem, RunRecord } from './record.ts';
 import type { NamedFault, TriedFault } from './scope.ts';
 
@@ -65,6 +65,14 @@ export function ambiguities(record: RunRecord, claims: Claims | undefined): read
 function includes(full: TriedFault, milder: TriedFault): boolean {
   const isFuller = full.kind === milder.plannedAs || (full.kind === milder.kind && full.alsoInjects !== undefined);
   return isFuller && full.family === milder.family && (full.isUnended === true || !milder.isUnended);
+}
+
+/** A crash outside the claims is no failure, but the run that it ended is no pass. A crash state tests nothing but that restart. */
+export function endingCrashes({ scope }: RunRecord, unclaimed: readonly Problem[]): readonly Problem[] {
+  if (scope?.faults.some(({ kind }) => kind === 'crash-state')) return [];
+  return unclaimed
+    .filter(each => each.kind === 'violation' && each.id === nodeDied.name && each.fingerprint && !each.isSurvived)
+    .map(({ messages }) => ({ kind: 'untested', code: 'crash', title: 'A node died, which ended the run', messages }));
 }
 
 export function unclaimedProblems(

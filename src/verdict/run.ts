@@ -7,7 +7,7 @@
 import type { ClaimException } from '../base/claims.ts';
 import { type ExitCode, exitCode } from '../base/errors.ts';
 import { type Fingerprint, isSameCrash } from '../base/fingerprint.ts';
-import { ambiguities, unclaimedProblems } from './claims.ts';
+import { ambiguities, endingCrashes, unclaimedProblems } from './claims.ts';
 import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
 import { knownInWords, quarantineMark } from './quarantine.ts';
@@ -55,6 +55,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
   const { end } = record;
   const unclaimed = unclaimedProblems(record, policy.claims);
   const claimed = [
+    ...endingCrashes(record, [...unclaimed.keys()]),
     ...record.problems.filter(problem => !unclaimed.has(problem)),
     ...ambiguities(record, policy.claims),
   ];
@@ -156,11 +157,6 @@ function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], polic
 }
 
 function withScope(verdict: Verdict, record: RunRecord, unclaimed: ReadonlyMap<Problem, ClaimException>): Verdict {
-  const crash = [...unclaimed.keys()]
-    .filter(isViolation)
-    .find(({ id, isSurvived }) => id === nodeDied.name && !isSurvived);
-  if (crash && verdict.verdict === 'vacuous')
-    return { ...verdict, title: 'A node died, which ended the run', reasons: [...crash.messages, ...verdict.reasons] };
   if (verdict.verdict !== 'pass' || !record.scope) return verdict;
   const observed = Array.from(
     unclaimed,

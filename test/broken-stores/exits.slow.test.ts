@@ -24,6 +24,7 @@ const orderly = [
 const crashes = [
   { code: 2, log: goPanic },
   { code: 0, log: goPanic },
+  { code: 2, log: 'panic: no leader\n' },
   { code: 1, log: traceback },
   { code: 0, log: traceback },
   { code: 0, log: "thread 'main' panicked at src/main.rs:3:5:\nno leader\nnote: run with a backtrace\n" },
