@@ -8,7 +8,7 @@
   change: [exit 64 -> 0, exit 64 -> 3]
   count: 35
 # Without a history of nights, the id of a crash that nothing excuses comes from its fingerprint.
-- changelog: An ordinary log line before a silent abort or exit is no longer part of the fingerprint
+- changelog: An ordinary log line before a silent abort is no longer part of the fingerprint
   cases: crashes/*/silent/*/then-access
   change: stored "new" -> "not tested"; others 0 -> 1
   count: 2
