@@ -8,9 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { splitCommand } from '../../build/config/command.js';
-import { read } from './files.mjs';
 import { codeBlocks, userPages } from './manual.mjs';
 
 const needsMore = new Set(['--plan', '--resume', '--baseline', '--attach', './config']);
@@ -62,9 +60,9 @@ function plannable({ line, place }) {
 }
 
 function dryRun(commands, project) {
-  const script = fileURLToPath(new URL('dry-run.mjs', import.meta.url));
-  const result = join(project, 'problems.json');
   const options = { cwd: project, encoding: 'utf8' };
-  const { stderr } = spawnSync(process.execPath, [script, JSON.stringify(commands), result], options);
-  return existsSync(result) ? JSON.parse(read(result)) : [`a command of the guides ended the process:\n${stderr}`];
+  return commands.flatMap(({ place, name, words }) => {
+    const { status, stderr } = spawnSync(process.execPath, ['node_modules/ordeal/ordeal.cjs', name, ...words], options);
+    return status === 0 ? [] : [`${place}: ordeal ${name} exited with ${status}: ${stderr.trim()}`];
+  });
 }
