@@ -2,8 +2,9 @@
  * Finds out which faults can be injected into a system: on an ideal host, and on this one.
  */
 import { mkdirSync } from 'node:fs';
+import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
-import { systemClock, withDeadline } from '../../base/time.ts';
+import { type Clock, sleep, systemClock, withDeadline } from '../../base/time.ts';
 import { askedOperations } from '../../run/carried-out.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
@@ -20,20 +21,25 @@ export interface Asked {
 }
 
 const traced: readonly Capability[] = ['functions', 'clock', 'strobe', 'drift'];
+/** Lets a passing obstacle go away, such as a port that is still in use. */
+const beforeRetryMs = 5_000;
 
 /** Null if the system cannot tell without starting. Throws if it rejects the plan. */
 export function bestCapabilities({ plan, system, workload }: PlannedRun): Available | null {
   return system.atBest?.({ ...plan, workload: askedOperations(workload, system).of }) ?? null;
 }
 
-/** Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. */
+/**
+ * Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images.
+ *
+ * Tracing is blamed for a failed start only if the nodes then start without it, and fail with it again.
+ */
 export async function hostCapabilities(
   planned: PlannedRun,
-  options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>,
+  { clock = systemClock(), ...options }: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'> & { clock?: Clock },
   { traces = false, shiftsClocks = false }: Asked = {},
 ): Promise<Available> {
   const { plan, system, workload } = planned;
-  const clock = systemClock();
   const needs = new Set(bestCapabilities(planned)?.capabilities);
   if (!traces) needs.delete('functions');
   const mustStart = ({ capabilities }: Available): boolean =>
@@ -46,8 +52,8 @@ export async function hostCapabilities(
     deadlineMs: system.openDeadlineMs ?? 30_000,
     what: `start of ${system.name}`,
   };
-  try {
-    return await withDeadline(limit, async signal => {
+  const start = (wanted: ReadonlySet<Capability>): Promise<Available> =>
+    withDeadline(limit, async signal => {
       await using open = await system.open({
         ...plan,
         ...options,
@@ -55,19 +61,29 @@ export async function hostCapabilities(
         signal,
         workload: askedOperations(workload, system).of,
         random: Random.fromSeed(plan.seed),
-        needs,
+        needs: wanted,
         onCapabilities(available) {
-          reported = available;
-          if (mustStart(available)) return;
-          throw new Error('only the capabilities were needed');
+          reported ??= available;
+          if (!mustStart(reported)) throw new Error('only the capabilities were needed');
         },
       });
       return open.cluster;
     });
+  try {
+    const started = await start(needs);
+    // The runtime may have fallen back to untraced nodes by itself.
+    if (!traced.some(each => reported?.capabilities.has(each) && !started.capabilities.has(each))) return started;
   } catch (error) {
     if (!reported) throw error;
-    return mustStart(reported) ? withoutTracing(reported, error) : reported;
+    if (!mustStart(reported)) return reported;
+    try {
+      await sleep(clock, beforeRetryMs, options.signal);
+      await start(new Set());
+    } catch {
+      return reported;
+    }
   }
+  return await start(needs).catch((error: unknown) => withoutTracing(present(reported), error));
 }
 
 function withoutTracing(available: Available, error: unknown): Available {
