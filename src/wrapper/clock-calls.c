@@ -96,6 +96,8 @@ int install_clock_filter(void) {
   // A program may also read the time without the vDSO.
   EMIT(SKIP(BPF_JEQ, SYS_gettimeofday, 1, 0), SKIP(BPF_JEQ, SYS_time, 0, 1), TRACE);
   EMIT(SKIP(BPF_JEQ, SYS_adjtimex, 1, 0), SKIP(BPF_JEQ, SYS_clock_adjtime, 0, 1), TRACE);
+  // This shows which processes serve.
+  EMIT(SKIP(BPF_JEQ, SYS_bind, 0, 1), TRACE);
   // Without root, the wrapper could not reach the deadlines of an undumpable program. So that request does nothing.
   if (geteuid() != 0) {
     EMIT(SKIP(BPF_JEQ, SYS_prctl, 0, 4), LOAD(args[0]), ALLOW_UNLESS(BPF_JEQ, PR_SET_DUMPABLE));

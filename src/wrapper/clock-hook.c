@@ -8,17 +8,17 @@
 
 #define HOOK __attribute__((section("clock_hook"), no_stack_protector, used))
 #define PAGE ((volatile struct clock_page *)PAGE_ADDRESS)
-#define READ_TRUE_CLOCK (((const struct hook_links *)LINKS_ADDRESS)->read_true_clock)
+#define LINKS ((const struct hook_links *)LINKS_ADDRESS)
 
 HOOK int hook_clock_gettime(clockid_t clock, struct timespec *time) {
-  if (!is_among(clock, PAGE->clocks)) return READ_TRUE_CLOCK(clock, time);
-  read_node_clock(PAGE, READ_TRUE_CLOCK, clock, time);
+  if (!is_among(clock, PAGE->clocks)) return LINKS->read_true_clock(clock, time);
+  read_node_clock(PAGE, LINKS, clock, time);
   return 0;
 }
 
 HOOK int hook_gettimeofday(struct timeval *time, struct timezone *zone) {
   struct timespec now;
-  read_node_clock(PAGE, READ_TRUE_CLOCK, CLOCK_REALTIME, &now);
+  read_node_clock(PAGE, LINKS, CLOCK_REALTIME, &now);
   if (time) *time = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
   if (zone) *zone = (struct timezone){0, 0};
   return 0;
@@ -26,7 +26,7 @@ HOOK int hook_gettimeofday(struct timeval *time, struct timezone *zone) {
 
 HOOK time_t hook_time(time_t *seconds) {
   struct timespec now;
-  read_node_clock(PAGE, READ_TRUE_CLOCK, CLOCK_REALTIME_COARSE, &now);
+  read_node_clock(PAGE, LINKS, CLOCK_REALTIME_COARSE, &now);
   if (seconds) *seconds = now.tv_sec;
   return now.tv_sec;
 }

@@ -55,6 +55,9 @@ typedef int (*clock_reader)(clockid_t, struct timespec *);
 struct hook_links {
   uintptr_t vdso, vdso_end;
   clock_reader read_true_clock;
+  // Only the readings of a process that serves prove a fault. It has bound a port or a path, was forked by one that had,
+  // or was given a socket when its program began. A logger beside the store is none of these.
+  long serves;
 };
 #define LINKS_ADDRESS (PAGE_ADDRESS - sizeof(struct hook_links))
 
@@ -75,17 +78,17 @@ INLINE bool shift_reading(const volatile struct clock_setting *setting, clockid_
 }
 
 // Reads a clock for the store. The reading is taken within one version, so no change of rate makes a clock step back.
-INLINE void read_node_clock(volatile struct clock_page *page, clock_reader read_true_clock, clockid_t clock,
+INLINE void read_node_clock(volatile struct clock_page *page, const struct hook_links *reader, clockid_t clock,
                             struct timespec *time) {
   // A change of rate would multiply the lag of a coarse clock.
   if (clock == CLOCK_MONOTONIC_COARSE) clock = CLOCK_MONOTONIC;
   if (clock == CLOCK_REALTIME_COARSE && page->clocks & STEADY_CLOCKS) clock = CLOCK_REALTIME;
   for (;;) {
     uint32_t version = page->version;
-    read_true_clock(clock, time);
+    reader->read_true_clock(clock, time);
     bool is_shifted = shift_reading(&page->setting, clock, time);
     if (version % 2 || version != page->version) continue;
-    if (is_shifted && page->read_version != version) page->read_version = version;
+    if (is_shifted && reader->serves && page->read_version != version) page->read_version = version;
     return;
   }
 }

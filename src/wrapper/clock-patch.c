@@ -14,6 +14,7 @@
 // hook, and a system call instruction.
 #define STUB_BYTES 16
 #define STUBS 4
+#define INHERITED_FDS 32
 
 extern char __start_clock_hook[], __stop_clock_hook[], hook_clock_gettime[], hook_gettimeofday[], hook_time[];
 
@@ -88,6 +89,16 @@ static uintptr_t find_vdso(pid_t thread, uintptr_t stack) {
   return 0;
 }
 
+static bool has_socket(pid_t process) {
+  for (int fd = 0; fd < INHERITED_FDS; fd++) {
+    char path[NAME_BYTES];
+    struct stat file;
+    snprintf(path, sizeof path, "/proc/%d/fd/%d", process, fd);
+    if (!stat(path, &file) && S_ISSOCK(file.st_mode)) return true;
+  }
+  return false;
+}
+
 // The wrapper's own vDSO is the same file as the program's, so the symbols are looked up there.
 static bool patch_vdso(pid_t thread, struct user_regs_struct at) {
   static const char *const names[] = {"clock_gettime", "gettimeofday", "time"};
@@ -95,6 +106,7 @@ static bool patch_vdso(pid_t thread, struct user_regs_struct at) {
   const char *own = (const char *)getauxval(AT_SYSINFO_EHDR);
   struct hook_links links = {.vdso = own && at.cs == CODE_SEGMENT_64 ? find_vdso(thread, at.rsp) : 0};
   if (!links.vdso) return false;
+  links.serves = has_socket(thread);
   const Elf64_Ehdr *header = (const void *)own;
   const Elf64_Shdr *sections = (const void *)(own + header->e_shoff), *table = sections;
   while (table->sh_type != SHT_DYNSYM) table++;

@@ -180,7 +180,7 @@ static void answer_call(pid_t thread, struct user_regs_struct *registers, long r
 static bool is_adjustment(long number) { return number == SYS_adjtimex || number == SYS_clock_adjtime; }
 
 // Without modes, this call only reads the time and its error bounds. Any other use is left to the kernel.
-static void answer_adjustment(pid_t thread, struct user_regs_struct *registers) {
+static void answer_adjustment(pid_t thread, struct user_regs_struct *registers, const struct hook_links *reader) {
   bool has_clock = registers->orig_rax == SYS_clock_adjtime;
   uintptr_t where = has_clock ? registers->rsi : registers->rdi;
   struct timex state;
@@ -188,39 +188,48 @@ static void answer_adjustment(pid_t thread, struct user_regs_struct *registers) 
   if (!peek(thread, where, &state, sizeof state) || state.modes) return;
   int result = adjtimex(&state);
   struct timespec now;
-  read_node_clock(clock_page, clock_gettime, CLOCK_REALTIME, &now);
+  read_node_clock(clock_page, reader, CLOCK_REALTIME, &now);
   state.time = (struct timeval){now.tv_sec, now.tv_nsec / (state.status & STA_NANO ? TIMESPEC : TIMEVAL)};
   if (result >= 0 && poke(thread, where, &state, sizeof state)) answer_call(thread, registers, result);
 }
 
-static void answer_reading(pid_t thread, struct user_regs_struct *registers) {
+static void answer_reading(pid_t thread, struct user_regs_struct *registers, const struct hook_links *reader) {
   long number = registers->orig_rax;
   bool has_clock = number == SYS_clock_gettime;
   uintptr_t out = has_clock ? registers->rsi : registers->rdi;
   if (has_clock ? !out || !is_among(registers->rdi, clock_page->clocks) : number == SYS_gettimeofday && !out) return;
   struct timespec now;
-  read_node_clock(clock_page, clock_gettime, has_clock ? (clockid_t)registers->rdi : CLOCK_REALTIME, &now);
+  read_node_clock(clock_page, reader, has_clock ? (clockid_t)registers->rdi : CLOCK_REALTIME, &now);
   if (number == SYS_gettimeofday) now.tv_nsec /= TIMEVAL;
   if (out && !poke(thread, out, &now, number == SYS_time ? sizeof now.tv_sec : sizeof now)) return;
   if (number == SYS_gettimeofday && registers->rsi) poke(thread, registers->rsi, &(long){0}, sizeof(struct timezone));
   answer_call(thread, registers, number == SYS_time ? now.tv_sec : 0);
 }
 
-// Returns whether the call is about time. The thread then runs again.
+// The bytes after the family are a port, or begin a path. Clients and netlink sockets leave them empty.
+static void note_binding(pid_t thread, uintptr_t address) {
+  uint16_t start[4];
+  if (peek(thread, address, start, sizeof start) && start[1])
+    poke(thread, LINKS_ADDRESS + offsetof(struct hook_links, serves), &(long){true}, sizeof(long));
+}
+
+// Returns whether the call is one of the clock filter. The thread then runs again.
 static bool enter_call(pid_t thread) {
   struct user_regs_struct registers;
   if (ptrace(PTRACE_GETREGS, thread, 0, &registers)) return false;
   long number = registers.orig_rax;
   const struct timed_call *call = timed_call(number);
   bool is_reading = number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
-  if (!call && !is_reading && !is_adjustment(number)) return false;
+  if (!call && !is_reading && !is_adjustment(number) && number != SYS_bind) return false;
   struct hook_links links;
   bool has_hook = peek(thread, LINKS_ADDRESS, &links, sizeof links) && links.read_true_clock;
-  if (!has_hook && errno != ESRCH) clock_page->missed++;
+  if (!has_hook && errno != ESRCH && number != SYS_bind) clock_page->missed++;
+  if (has_hook && number == SYS_bind) note_binding(thread, registers.rsi);
+  struct hook_links reader = {.read_true_clock = clock_gettime, .serves = has_hook && links.serves};
   // Without a fast clock source, the vDSO makes a system call for the hook, which wants the true time.
   if (has_hook && is_reading && (registers.rip < links.vdso || registers.rip >= links.vdso_end))
-    answer_reading(thread, &registers);
-  if (has_hook && is_adjustment(number)) answer_adjustment(thread, &registers);
+    answer_reading(thread, &registers, &reader);
+  if (has_hook && is_adjustment(number)) answer_adjustment(thread, &registers, &reader);
   bool is_changed = has_hook && call && begin_wait(thread, call, &registers);
   if (!is_changed) forget_wait(thread);
   resume_call(thread, is_changed);

@@ -1,7 +1,7 @@
 /**
  * The frame of the faults that change the clocks of nodes. The clock of the machine is never touched.
  *
- * Such a fault took effect only if a process of the store read the changed clock while it lasted.
+ * Such a fault took effect only if a process of the store read the changed clock while it lasted. A logger beside it does not count.
  */
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';

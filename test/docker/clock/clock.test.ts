@@ -121,6 +121,29 @@ test('jumps reach every program of a node without root', async () => {
   expect(await clocks.whyUnfelt('n1')).toEqual(expect.any(String));
 });
 
+test.each([
+  ['the wrapper', {}],
+  ['libfaketime', { faketimeLibrary: findFaketime, capAdd: ['SYS_PTRACE'] }],
+])('under %s, a logger beside the store proves no fault', async (_, spec) => {
+  const logger = 'while date >>/tmp/log; do sleep 0.05; done';
+  const store = `import socket, time
+server = socket.create_server(('', 7000))
+while True:
+    client = server.accept()[0]
+    client.recv(99)
+    time.time()
+    client.close()`;
+  const entrypoint = ['sh', '-c', `${logger} & exec python3 -c "$0"`, store];
+  await using node = await nodeNeeding(['clock'], { ...spec, entrypoint });
+  await node.run('is it ready');
+  await node.clocks.skew('n1', 100 * yearMs);
+  const year = new Date(Date.now() + 100 * yearMs).getUTCFullYear();
+  await node.inside('n1', 'system', `until grep -q ${year} /tmp/log; do sleep 0.05; done`);
+  expect(await node.clocks.whyUnfelt('n1')).toEqual(expect.any(String));
+  await node.run('read the clock');
+  expect(await node.clocks.whyUnfelt('n1')).toBeNull();
+});
+
 test('drift changes the length of every wait, and no change makes the monotonic clock step back', async () => {
   await using node = await nodeNeeding(['clock', 'drift']);
   const { clocks, run } = node;

@@ -77,7 +77,7 @@ export function clockControl(find: (node: NodeName) => PodParts): ClockControl {
       if (wasRead) return null;
       const limit =
         find(node).clockMeans?.by === 'library' ? ' through libfaketime, which Go and static programs bypass' : '';
-      return `no process of the store read the shifted clock${limit}`;
+      return `no process of the store read the shifted clock${limit}; those that serve no socket, such as loggers, do not count`;
     },
   };
 }

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 extern char **environ;
@@ -18,11 +19,21 @@ static char *in_environment(const char *name) {
   return NULL;
 }
 
-// Proves that the store has read a shifted clock. Health checks and other commands have sessions of their own.
+// A server opens its sockets early.
+static int has_socket(void) {
+  for (int fd = 0, type; fd < 1024; fd++) {
+    if (!getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type})) return 1;
+  }
+  return 0;
+}
+
+// Proves that the store has read a shifted clock. Health checks and other commands have sessions of their own, and a
+// logger has no socket.
 static void mark_as_read(const char *path) {
   char mark[256];
   if (getsid(0) != 1 || strlen(path) + sizeof ".read" > sizeof mark) return;
-  int file = open(strcat(strcpy(mark, path), ".read"), O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
+  if (!access(strcat(strcpy(mark, path), ".read"), F_OK) || !has_socket()) return;
+  int file = open(mark, O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
   if (file >= 0) close(file);
 }
 
