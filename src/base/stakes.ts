@@ -5,6 +5,8 @@ import { countOf } from './text.ts';
 export interface Stakes {
   /** How often another node became leader, as the nodes' roles show. */
   readonly leaderChanges: number;
+  /** Set if the roles named no single leader, so that its changes could not be counted. */
+  readonly isLeaderUnknown?: boolean | undefined;
   readonly partitions: number;
   /** The partitions during which one side acknowledged a write, and a live node on the other side was asked. */
   readonly contested: number;
@@ -13,16 +15,19 @@ export interface Stakes {
 /** Has no `stakes` if none of the parts has, as in older formats. */
 export function totalStakes(parts: readonly { readonly stakes?: Stakes | undefined }[]): { readonly stakes?: Stakes } {
   const all = parts.flatMap(({ stakes }) => stakes ?? []);
-  const total = (key: keyof Stakes): number => sum(all.map(each => each[key]));
+  const total = (key: 'leaderChanges' | 'partitions' | 'contested'): number => sum(all.map(each => each[key]));
   if (all.length === 0) return {};
-  return {
-    stakes: { leaderChanges: total('leaderChanges'), partitions: total('partitions'), contested: total('contested') },
+  const counts = {
+    leaderChanges: total('leaderChanges'),
+    partitions: total('partitions'),
+    contested: total('contested'),
   };
+  return { stakes: { ...counts, ...(all.every(each => each.isLeaderUnknown) && { isLeaderUnknown: true }) } };
 }
 
 /** Null if there was neither a partition nor a change of leader. */
-export function stakesInWords({ leaderChanges, partitions, contested }: Stakes): string | null {
-  const changes = `${countOf(leaderChanges, 'change')} of leader`;
+export function stakesInWords({ leaderChanges, isLeaderUnknown, partitions, contested }: Stakes): string | null {
+  const changes = isLeaderUnknown ? 'changes of leader are unknown' : `${countOf(leaderChanges, 'change')} of leader`;
   if (partitions === 0) return leaderChanges > 0 ? changes : null;
   const share = `in ${contested} of ${countOf(partitions, 'partition')}`;
   const sentence = `${changes}; ${share}, one side acknowledged writes while the other was asked`;

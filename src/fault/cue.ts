@@ -37,6 +37,11 @@ export function withCues<F extends Cued>(fault: F, change: (cue: Cue) => Cue): F
   return { ...fault, ...(beginsOn && { beginsOn: change(beginsOn) }), ...(endsOn && { endsOn: change(endsOn) }) };
 }
 
+/** Each repetition of a fault adds this to its id, as in 1001 and 2001. That leaves room for the ids of known crashes. */
+export function repetitionStep(schedule: readonly { readonly id: number }[]): number {
+  return 1_000 * Math.ceil(Math.max(1, ...schedule.map(({ id }) => id)) / 500);
+}
+
 /** Limits how long these faults wait for an election. */
 export function electingWithin<F extends Cued>(schedule: readonly F[], withinMs: number): readonly F[] {
   return schedule.map(fault => withCues(fault, cue => (cue.election ? { ...cue, withinMs } : cue)));

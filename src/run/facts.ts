@@ -55,6 +55,8 @@ export interface RunFacts {
   readonly work?: StoreWork;
   /** Missing for a single node, without faults, and before format 6. The runs of a mix all have the same. */
   readonly stakes?: Stakes;
+  /** Why the faults that were to change the leader tested no such change. */
+  readonly missedLeader?: string;
   /** How often the store crossed each of its maintenance thresholds. Missing if it declares none. */
   readonly crossings?: Crossings;
   /** The kinds of data that the store accepted, and `cold-keys` if it got most of them. */

@@ -46,6 +46,7 @@ export function recordOf(
       ...doubts.map((message): Problem => ({ kind: 'undecided', code: 'unexplained', messages: [message] })),
       ...results.flatMap(result => inconclusive(result, checked)),
       ...notCovered(facts),
+      ...missedLeader(facts),
       ...incomplete(checked),
       ...doubted(checked),
       ...unchecked(results, thresholds),
@@ -222,6 +223,10 @@ function doubted({ header }: Checked): readonly Problem[] {
 export function notCovered({ notCovered: reason }: Partial<RunFacts>): readonly Problem[] {
   if (reason === undefined) return [];
   return [{ kind: 'untested', code: 'not-covered', title: 'Crash states do not cover this store', messages: [reason] }];
+}
+
+function missedLeader({ missedLeader: reason }: Partial<RunFacts>): readonly Problem[] {
+  return reason ? [{ kind: 'untested', code: 'elections', title: 'No failover was tested', messages: [reason] }] : [];
 }
 
 /** The missing part of a history may hold a violation. */

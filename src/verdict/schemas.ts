@@ -75,6 +75,7 @@ export const workSchema = z
 
 export const stakesSchema = z.object({
   leaderChanges: z.int().describe("how often another node became leader, as the nodes' roles show"),
+  isLeaderUnknown: z.boolean().optional().describe('the roles named no single leader, so its changes were not counted'),
   partitions: z.int(),
   contested: z.int().describe('partitions in which one side acknowledged writes while the other was asked'),
 });

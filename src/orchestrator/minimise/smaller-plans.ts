@@ -4,6 +4,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { countOf } from '../../base/text.ts';
 import type { AwaitedState } from '../../fault/awaited-state.ts';
+import { repetitionStep } from '../../fault/cue.ts';
 import { lengthOf, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Margins, onlyFaults, timetableOf } from '../../fault/part-of-schedule.ts';
@@ -87,7 +88,7 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
         plan: { ...plan, ...timetableOf(faults, marginsOf({ ...plan, schedule: faults }, margins)) },
       }));
   const half = Math.ceil(schedule.length / 2);
-  const blamed = schedule.filter(({ id }) => suspects.includes(id));
+  const blamed = schedule.filter(({ id }) => suspects.some(suspect => suspect % repetitionStep(schedule) === id));
   const bold = stepsTo([
     blamed.filter(({ id }) => id === suspects[0]),
     blamed,

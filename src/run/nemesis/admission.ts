@@ -124,7 +124,8 @@ export class Admission {
     if (stateHolds && !(await this.ask(stateHolds, false))) return `${planned.when?.state} did not occur`;
     const kind = faultKind(planned.kind, this.options.ownKinds);
     const ask = asksPrimaries(planned.target) ? this.options.primaries : undefined;
-    const claiming = this.lastElected(planned) ?? (ask ? await this.ask(ask, []) : []);
+    const reported = ask && !this.lastElected(planned) ? await this.ask(ask, []) : [];
+    const claiming = this.lastElected(planned) ?? reported;
     if (kind.needsKnownPrimary && asksPrimaries(planned.target) && claiming.length === 0) return 'no primary was known';
     const primaries = claiming.length === 0 && followsElections(planned.target) ? this.standIn(planned) : claiming;
     const states = changesNodes(kind.holds) ? await this.inspectNodes() : new Map<NodeName, ProcessState>();
@@ -143,13 +144,15 @@ export class Admission {
   private lastElected({ target, group }: ScheduledFault): readonly NodeName[] | null {
     const { store, cluster } = this.options;
     const node = followsElections(target) ? store.lastElected : null;
-    return node !== null && leaderCandidates(cluster, group).includes(node) ? [node] : null;
+    if (node === null || !leaderCandidates(cluster, group).includes(node)) return null;
+    return store.knowsLeader ? [node] : [];
   }
 
-  /** Without a leader, the nodes take turns. Each stands in until an election has been awaited, so a hidden leader is hit too. */
+  /** Without one known leader, the nodes take turns. Each stands in until an election has been awaited, so a hidden leader is hit too. */
   private standIn({ group }: ScheduledFault): readonly NodeName[] {
-    const { cluster, random, store } = this.options;
-    const nodes = random.fork('stand-ins').shuffle(leaderCandidates(cluster, group));
+    const { cluster, random, store, aside } = this.options;
+    const members = leaderCandidates(cluster, group).filter(node => !aside?.includes(node));
+    const nodes = random.fork('stand-ins').shuffle(members);
     return nodes.slice(store.awaitedElections % nodes.length).slice(0, 1);
   }
 

@@ -1,18 +1,27 @@
 /**
  * Follows the cues of a schedule. While it waits for one, the schedule stands still, and afterwards jumps to the step that has the cue.
  * So the faults themselves only ever wait for their times.
+ *
+ * The first faults that oust the leader must really hit it. They wait longer than all others, because only time tells a slow election
+ * from a fixed primary. If the roles name no single leader, they are repeated on every node in turn.
  */
 import { once } from 'node:events';
-import type { NodeName } from '../../base/names.ts';
+import type { Nanos, NodeName } from '../../base/names.ts';
+import { enumerate } from '../../base/text.ts';
 import { type Clock, nanosPerMs, signalAfter, sleep } from '../../base/time.ts';
-import type { Cue } from '../../fault/cue.ts';
+import { type Cue, repetitionStep } from '../../fault/cue.ts';
 import type { ScheduledFault } from '../../fault/fault.ts';
+import { longestLimitMs } from '../../fault/until-failover.ts';
+import type { Cluster } from '../../runtime/cluster.ts';
 import type { Failovers } from './failovers.ts';
 import type { ScheduleTime } from './schedule-time.ts';
-import type { Served, StoreWatch } from './store-watch.ts';
+import { leaderCandidates } from './scopes.ts';
+import type { ActiveFault, Served, StoreWatch } from './store-watch.ts';
 
 export interface CueOptions {
   readonly schedule: readonly ScheduledFault[];
+  readonly cluster: Cluster;
+  readonly aside?: readonly NodeName[] | undefined;
   readonly time: ScheduleTime;
   readonly store: StoreWatch;
   readonly failovers: Failovers;
@@ -22,11 +31,27 @@ export interface CueOptions {
   readonly outageLimitMs?: number;
   /** Called if it still serves nothing then. */
   readonly onHang: () => void;
+  readonly inject: (fault: ScheduledFault) => void;
+  /** Ends a fault before its time. */
+  readonly withdraw: (id: number) => Promise<void>;
+}
+
+interface Step {
+  readonly cue: Cue;
+  readonly atMs: number;
+  readonly plannedMs: number;
+  /** The faults that are in force and aim at the leader, until it has been hit. */
+  readonly ousters: readonly ScheduledFault[];
 }
 
 /** Once elections have been timed, a cue waits for so many times the slowest of them, but at least for the shorter time. */
 const patienceFactor = 2;
 const leastPatienceMs = 2_000;
+/** After a node has stood in for the leader: how long to look for keys that the others do not serve, and how long to wait for those. */
+const stalledKeysMs = { look: 300, wait: 5_000 };
+/** Each wait has its own limit. */
+const foreverMs = 86_400_000;
+const betweenStandIns: Cue = { everyNode: true, withinMs: 2_000 };
 
 export class Cues {
   /** Whether clients should ignore their rate now. */
@@ -36,8 +61,12 @@ export class Cues {
   /** Whether the faults ended while they waited for the store to serve again. */
   endedInOutage = false;
   private readonly options: CueOptions;
+  /** The nodes that may lead, and those that the ousters have hit. */
+  private readonly nodes: readonly NodeName[];
+  private readonly ousted = new Set<NodeName>();
+  private hasHitLeader = false;
   /** By the id of a fault. Aborted when it is in force, or has been skipped. */
-  private readonly begun: ReadonlyMap<number, AbortController>;
+  private readonly begun: Map<number, AbortController>;
   private slowestElectionMs: number | null = null;
   /** A store without automatic failover costs only one wait. */
   private hasWaitedInVain = false;
@@ -45,6 +74,7 @@ export class Cues {
 
   constructor(options: CueOptions) {
     this.options = options;
+    this.nodes = leaderCandidates(options.cluster).filter(node => !options.aside?.includes(node));
     this.begun = new Map(options.schedule.map(({ id }) => [id, new AbortController()]));
   }
 
@@ -54,51 +84,115 @@ export class Cues {
 
   /** Resolves after the last cue, or when the signal is aborted. */
   async follow(): Promise<void> {
-    const { schedule, time, signal, store, outageLimitMs = 0 } = this.options;
-    const steps = schedule
-      .flatMap(({ beginMs, endMs, beginsOn, endsOn }) => [
-        { atMs: beginMs, cue: beginsOn },
-        { atMs: endMs, cue: endsOn },
-      ])
-      .toSorted((one, other) => one.atMs - other.atMs);
+    const { schedule, time, signal } = this.options;
+    const steps = stepsOf(schedule);
     for (const { atMs, cue } of steps) {
       if (!cue) continue;
       const fromMs = steps.findLast(step => step.atMs < atMs)?.atMs ?? 0;
       await time.until(fromMs, signal);
       if (signal.aborted || time.nowMs() >= atMs) continue;
-      const mostMs = atMs - fromMs + this.patienceMs(cue);
-      const servedBefore = store.servedCount;
-      const waiting = this.wait(cue, { atMs, mostMs }).then(async () => {
-        if (cue.everyNode && !store.hasActiveFault && store.servedCount === servedBefore) await this.endOfOutage();
-      });
-      await time.holdFor(waiting, mostMs + 2 * outageLimitMs);
-      this.electionsSeen = store.elections;
+      const step = { cue, atMs, plannedMs: atMs - fromMs, ousters: cue.election ? this.oustersAt(atMs) : [] };
+      await time.holdFor(step.ousters.length > 0 ? this.hitLeader(step) : this.take(step), foreverMs);
       if (!signal.aborted) time.skipTo(atMs);
     }
     this.trickles = false;
   }
 
-  private patienceMs({ withinMs }: Cue): number {
-    if (this.slowestElectionMs === null) return this.hasWaitedInVain ? 0 : withinMs;
-    return Math.min(withinMs, Math.max(leastPatienceMs, patienceFactor * this.slowestElectionMs));
+  /** Why the faults that were to change the leader say nothing about that. Null if they do, or if there were none. */
+  whyUntested(): string | null {
+    const { schedule, store, failovers } = this.options;
+    if (this.hasHitLeader) {
+      const elects = this.nodes.length > 2 && store.knowsLeader && store.stakes.leaderChanges > 0;
+      if (!elects || !this.hasWaitedInVain || failovers.hasSeenOne) return null;
+      return 'the store changes its leader, but no other node took over while the leader was away; if that takes longer, raise --slower';
+    }
+    if (!stepsOf(schedule).some(({ atMs, cue }) => cue?.election && this.oustersAt(atMs).length > 0)) return null;
+    if (this.ousted.size === 0) return 'no fault on the leader lasted until another node could take over';
+    return `no single leader is known, and only ${enumerate([...this.ousted])} stood in for it; raise --time-limit`;
   }
 
-  private async wait(cue: Cue, { atMs, mostMs }: Record<'atMs' | 'mostMs', number>): Promise<void> {
+  private oustersAt(atMs: number): readonly ScheduledFault[] {
+    const { schedule, cluster } = this.options;
+    const isOuster = ({ target, group, beginMs, endMs }: ScheduledFault): boolean =>
+      target === 'last:elected' &&
+      beginMs < atMs &&
+      endMs >= atMs &&
+      leaderCandidates(cluster, group).some(node => this.nodes.includes(node));
+    return this.hasHitLeader ? [] : schedule.filter(isOuster).toSorted((one, other) => one.endMs - other.endMs);
+  }
+
+  private async hitLeader(step: Step): Promise<void> {
+    const { schedule, clock, signal, store, inject, withdraw } = this.options;
+    let { ousters } = step;
+    // A false leader takes one more turn.
+    for (let turn = 1; ; turn++) {
+      await this.take({ ...step, ousters });
+      const hit = ousters.flatMap(({ id }) => store.activeFault(id)?.targets ?? []);
+      if (signal.aborted) {
+        // A node without which no write succeeded for so long was the leader.
+        this.hasHitLeader = (this.slowestElectionMs ?? -1) >= (store.knowsLeader ? 0 : leastPatienceMs);
+        return;
+      }
+      for (const node of hit) this.ousted.add(node);
+      this.hasHitLeader = store.knowsLeader
+        ? hit.some(node => store.allLeaders.has(node))
+        : this.nodes.every(node => this.ousted.has(node));
+      if (this.hasHitLeader || hit.length === 0 || turn > this.nodes.length) return;
+      for (const { id, endMs } of ousters) {
+        await sleep(clock, endMs - step.atMs, signal).catch(() => undefined);
+        await withdraw(id);
+      }
+      await this.take({ ...step, cue: betweenStandIns, ousters: [] });
+      ousters = signal.aborted
+        ? []
+        : step.ousters.map(fault => ({ ...fault, id: fault.id + turn * repetitionStep(schedule) }));
+      for (const fault of ousters) {
+        this.begun.set(fault.id, new AbortController());
+        inject(fault);
+      }
+    }
+  }
+
+  private async take(step: Step): Promise<void> {
+    const { store } = this.options;
+    const servedBefore = store.servedCount;
+    await this.wait(step);
+    if (step.cue.everyNode && !store.hasActiveFault && store.servedCount === servedBefore) await this.endOfOutage();
+    this.electionsSeen = store.elections;
+  }
+
+  private patienceMs({ cue: { election, withinMs }, ousters }: Step): number {
+    const mostMs = election ? Math.max(withinMs, Math.min(3 * withinMs, longestLimitMs)) : withinMs;
+    if (ousters.length > 0 && !this.hasWaitedInVain) return mostMs;
+    if (this.slowestElectionMs === null) return this.hasWaitedInVain ? 0 : withinMs;
+    return Math.min(mostMs, Math.max(leastPatienceMs, patienceFactor * this.slowestElectionMs));
+  }
+
+  private async wait(step: Step): Promise<void> {
     const { schedule, clock, store } = this.options;
-    using limit = signalAfter(clock, mostMs);
-    const signal = AbortSignal.any([this.options.signal, limit.signal]);
-    for (const { id, beginMs } of schedule)
+    const { cue, atMs, plannedMs, ousters } = step;
+    using limit = signalAfter(clock, plannedMs + this.patienceMs(step));
+    let signal = AbortSignal.any([this.options.signal, limit.signal]);
+    for (const { id, beginMs } of [...schedule, ...ousters])
       if (beginMs < atMs) await aborted(AbortSignal.any([signal, (this.begun.get(id) ?? limit).signal]));
 
     const since = clock.now();
     this.trickles = cue.trickles === true;
     if (cue.election) {
-      await this.election(signal);
+      const [ouster] = ousters.flatMap(({ id }) => store.activeFault(id) ?? []);
+      const knewLeader = store.knowsLeader;
+      await (ouster && knewLeader ? this.successor(ouster, cue, signal) : this.election(signal));
       store.awaitedElections++;
+      if (knewLeader && !store.knowsLeader) return;
       const tookMs = (clock.now() - since) / nanosPerMs;
+      const isFirstInVain = !this.hasWaitedInVain && (ousters.length > 0 ? ouster : store.elections === 0);
       if (!signal.aborted) this.slowestElectionMs = Math.max(this.slowestElectionMs ?? 0, tookMs);
-      else if (limit.signal.aborted && !this.hasWaitedInVain && store.elections === 0) this.giveUp();
+      else if (limit.signal.aborted && isFirstInVain) this.giveUp();
+      if (ouster && !knewLeader) await this.stalledKeys(ouster, signal);
     }
+    // Only the election may take longer than the cue says.
+    using rest = signalAfter(clock, plannedMs + cue.withinMs);
+    signal = AbortSignal.any([signal, rest.signal]);
     this.floods = cue.floods === true;
     let writes = cue.writes ?? 0;
     if (writes > 0) await this.served(({ isWrite, sentAt }) => isWrite && sentAt >= since && --writes === 0, signal);
@@ -128,7 +222,7 @@ export class Cues {
   private async election(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.options;
     const since = clock.now();
-    if (store.lastElected === null)
+    if (!store.knowsLeader)
       return await this.served(
         ({ node, sentAt, isWrite }) => isWrite && sentAt >= since && !store.isCutOff(node),
         signal,
@@ -137,9 +231,46 @@ export class Cues {
     await heard(signal, done => store.onElected(done));
   }
 
+  /** Waits for another leader. If the other nodes keep acknowledging writes without one, the roles are wrong. */
+  private async successor({ targets, since }: ActiveFault, { withinMs }: Cue, signal: AbortSignal): Promise<void> {
+    const { store } = this.options;
+    const isOther = (node: NodeName | null): boolean => node !== null && !targets.includes(node);
+    if (isOther(store.lastElected)) return;
+    const found = new AbortController();
+    const stopListening = store.onElected(node => (isOther(node) ? found.abort() : undefined));
+    const stop = AbortSignal.any([signal, found.signal]);
+    let firstAt: Nanos | undefined;
+    const isLate = ({ node, sentAt, isWrite }: Served): boolean =>
+      isWrite &&
+      sentAt >= since &&
+      isOther(node) &&
+      sentAt - (firstAt ??= sentAt) > Math.max(withinMs, leastPatienceMs) * nanosPerMs;
+    await this.served(isLate, stop);
+    if (!stop.aborted) store.falseLeader = targets[0] ?? null;
+    stopListening();
+  }
+
+  /** With a leader for each shard, most keys need no election. */
+  private async stalledKeys({ keys }: ActiveFault, signal: AbortSignal): Promise<void> {
+    const { clock } = this.options;
+    await sleep(clock, stalledKeysMs.look, signal).catch(() => undefined);
+    const asked = [...keys.keys()];
+    using limit = signalAfter(clock, stalledKeysMs.wait);
+    await this.served(() => asked.every(key => keys.get(key)), AbortSignal.any([signal, limit.signal]));
+  }
+
   private served(isLast: (served: Served) => boolean, signal: AbortSignal): Promise<void> {
     return heard(signal, done => this.options.store.onServed(served => (isLast(served) ? done() : undefined)));
   }
+}
+
+function stepsOf(schedule: readonly ScheduledFault[]): readonly { atMs: number; cue: Cue | undefined }[] {
+  return schedule
+    .flatMap(({ beginMs, endMs, beginsOn, endsOn }) => [
+      { atMs: beginMs, cue: beginsOn },
+      { atMs: endMs, cue: endsOn },
+    ])
+    .toSorted((one, other) => one.atMs - other.atMs);
 }
 
 /** Resolves when the listener that `listen` adds is done, or after the abort. */

@@ -59,6 +59,10 @@ export class Failovers {
     this.options = options;
   }
 
+  get hasSeenOne(): boolean {
+    return this.results.some(({ failoverMs }) => failoverMs !== undefined);
+  }
+
   /** Resolves when a leader is known, or after `withinMs`. During an election, or on a busy host, no node may have claimed the role. */
   async findLeader(withinMs: number, signal: AbortSignal): Promise<void> {
     const { clock, leaders, primaries } = this.options;

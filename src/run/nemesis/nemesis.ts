@@ -13,6 +13,7 @@
  * How it can mislead: a fault lasts until it has been undone. The history has the real times, the schedule the intended ones.
  */
 import { once } from 'node:events';
+import { present } from '../../base/assert.ts';
 import type { Nanos, NodeName } from '../../base/names.ts';
 import { sleep, withDeadline } from '../../base/time.ts';
 import { requireStates, stateQuestion } from '../../fault/awaited-state.ts';
@@ -89,6 +90,8 @@ export class RunningNemesis implements AsyncDisposable {
   private readonly open = new Map<number, OpenFault>();
   /** For each fault that has begun: resolves when it is over. */
   private readonly ends: Promise<void>[] = [];
+  /** By id, the faults whose time has come. */
+  private readonly runs = new Map<number, { readonly done: Promise<void>; readonly withdrawn: AbortController }>();
   /** Aborted, and replaced, to end the active faults. */
   private calm = new AbortController();
   private readonly finished = new AbortController();
@@ -117,6 +120,8 @@ export class RunningNemesis implements AsyncDisposable {
       store,
       failovers: this.failovers,
       onHang: () => this.finished.abort(),
+      inject: planned => this.inject(planned),
+      withdraw: id => this.withdraw(id),
     });
     if (options.answered && options.slackMs)
       void time.holdFor(Promise.race([options.answered, once(signal, 'abort')]), holdsMs.alone);
@@ -159,14 +164,24 @@ export class RunningNemesis implements AsyncDisposable {
 
   private async execute(): Promise<void> {
     const inOrder = this.options.schedule.toSorted((left, right) => left.beginMs - right.beginMs || left.id - right.id);
-    const runs = [this.cues.follow()];
+    const following = this.cues.follow();
     for (const planned of inOrder) {
       await this.time.until(planned.beginMs, this.signal);
       this.time.rewindTo(planned.beginMs);
       if (this.signal.aborted) this.skip(planned, overBefore);
-      else runs.push(this.runFault(planned));
+      else this.inject(planned);
     }
-    await Promise.all(runs);
+    await following;
+    await Promise.all(Array.from(this.runs.values(), ({ done }) => done));
+  }
+
+  private inject(planned: ScheduledFault): void {
+    this.runs.set(planned.id, { withdrawn: new AbortController(), done: this.runFault(planned) });
+  }
+
+  private async withdraw(id: number): Promise<void> {
+    this.runs.get(id)?.withdrawn.abort();
+    await this.runs.get(id)?.done;
   }
 
   private async endAndRepair(): Promise<void> {
@@ -228,6 +243,7 @@ export class RunningNemesis implements AsyncDisposable {
       this.touched.set(node, new Set(this.touched.get(node)).add(holds));
     }
     this.inForceUntil.set(id, Infinity);
+    this.store.faultBegins();
     const failure = await this.begin(fault);
     const cutFrom = clock.now();
     if (failure === null) startWatch();
@@ -268,7 +284,8 @@ export class RunningNemesis implements AsyncDisposable {
 
   private async lastAndMeasure(fault: Fault, planned: ScheduledFault): Promise<Effect> {
     const untilMs = Math.min(planned.endMs, this.time.nowMs() + lengthOf(planned));
-    const signal = this.admission.isQuiet ? AbortSignal.abort() : AbortSignal.any([this.signal, this.calm.signal]);
+    const endings = [this.signal, this.calm.signal, present(this.runs.get(planned.id)).withdrawn.signal];
+    const signal = this.admission.isQuiet ? AbortSignal.abort() : AbortSignal.any(endings);
     await this.time.until(untilMs, signal);
     const mostMs = planned.failoverWithinMs;
     // Another fault may be what prevents the failover, and waiting would prolong that one too.

@@ -1,10 +1,14 @@
 /** What a reader must know about the faults of a run, in sentences: its verdict shows them. */
 import { countEach } from '../../base/group-by.ts';
-import { countOf } from '../../base/text.ts';
-import { asksPrimaries } from '../../fault/target.ts';
+import { countOf, enumerate } from '../../base/text.ts';
+import { asksPrimaries, followsElections } from '../../fault/target.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
 import type { OpenSystem } from '../../system/system.ts';
+import type { RunFacts } from '../facts.ts';
+import type { StartedRun } from '../phases/phase.ts';
 import { describeSystem, type Plan } from '../plan.ts';
+import type { RunningNemesis } from './nemesis.ts';
+import type { StoreWatch } from './store-watch.ts';
 
 /** Known before the first fault. */
 export function leaderNote(plan: Plan, { role }: Pick<OpenSystem, 'role'>): string[] {
@@ -23,6 +27,26 @@ export function noLeaderNote({ schedule, system }: Pick<Plan, 'schedule' | 'syst
   const groups = 'described' in system ? (system.described.groups ?? [system.described]) : [];
   const hasRule = groups.some(({ primary, primaryCommand }) => primary ?? primaryCommand);
   return hasRule ? ['the primary rule never matched any node; compare it with the response of the leader'] : [];
+}
+
+/** Known at the end. A run that had to stop early still counts for the faults that it had. */
+export function leaderFacts(run: StartedRun, { cues, store }: RunningNemesis): Partial<RunFacts> {
+  const notes = unclearLeaderNote(run.plan, store);
+  const missedLeader = cues.whyUntested();
+  if (missedLeader === null || run.signal.aborted || run.violationProved?.aborted || cues.endedInOutage)
+    return { notes };
+  if (!run.wrapUp?.aborted) return { notes, missedLeader };
+  return { notes, caveats: ['the budget ended a run of elections before it had tested a failover'] };
+}
+
+function unclearLeaderNote({ schedule }: Pick<Plan, 'schedule'>, store: StoreWatch): string[] {
+  const { firstLeaders, falseLeader } = store;
+  if (store.knowsLeader || store.lastElected === null || !schedule.some(({ target }) => followsElections(target)))
+    return [];
+  const why = falseLeader
+    ? `${falseLeader} reported being the leader, but the others accepted writes without it or a successor`
+    : `${enumerate([...firstLeaders].toSorted())} all reported being the leader`;
+  return [`${why}, so each node stood in for it in turn; if the store has one leader, correct its primary rule`];
 }
 
 /** `3 of 5 faults were skipped: fault #1 (kill n2) was not over yet (2); no write had succeeded yet` */

@@ -4,7 +4,7 @@
  *
  * How it can mislead: roles are polled, so a leader that lasts for less than a second may be missed, unless something waits for one.
  */
-import type { Nanos, NodeName } from '../../base/names.ts';
+import type { Key, Nanos, NodeName } from '../../base/names.ts';
 import type { Stakes } from '../../base/stakes.ts';
 import type { Clock } from '../../base/time.ts';
 import type { StoreView } from '../../fault/fault.ts';
@@ -23,13 +23,15 @@ export interface Served {
   readonly isWrite: boolean;
 }
 
-interface ActiveFault extends Pick<FaultRecord, 'targets' | 'groups'> {
+export interface ActiveFault extends Pick<FaultRecord, 'targets' | 'groups'> {
   readonly since: Nanos;
   readonly takesDown: boolean;
   /** The nodes that have acknowledged a write since it began. */
   readonly writers: Set<NodeName>;
   /** The live nodes that have been sent a request since then. */
   readonly asked: Set<NodeName>;
+  /** For each key that the nodes outside the fault were asked for, whether they have served it. */
+  readonly keys: Map<Key | null, boolean>;
 }
 
 export class StoreWatch implements StoreView {
@@ -43,6 +45,12 @@ export class StoreWatch implements StoreView {
   servedCount = 0;
   /** The nodes that served a request before the first fault. */
   readonly usualServers = new Set<NodeName>();
+  /** The nodes that claimed to lead when the faults began. */
+  readonly firstLeaders = new Set<NodeName>();
+  /** A node that claimed to lead, although the others needed neither it nor a successor. */
+  falseLeader: NodeName | null = null;
+  readonly allLeaders = new Set<NodeName>();
+  private readonly reporters = new Set<NodeName>();
   private readonly counts = { leaderChanges: 0, partitions: 0, contested: 0 };
   private readonly options: WatchOptions;
   private readonly active = new Map<number, ActiveFault>();
@@ -55,7 +63,12 @@ export class StoreWatch implements StoreView {
   }
 
   get stakes(): Stakes {
-    return { ...this.counts };
+    return { ...this.counts, ...(!this.knowsLeader && { isLeaderUnknown: true }) };
+  }
+
+  /** Whether the roles name one leader, and nothing has contradicted them. */
+  get knowsLeader(): boolean {
+    return this.lastElected !== null && this.firstLeaders.size <= 1 && this.falseLeader === null;
   }
 
   get hasActiveFault(): boolean {
@@ -87,9 +100,12 @@ export class StoreWatch implements StoreView {
 
   /** To be called when the role or the term of a node has changed. */
   roleChanged(node: NodeName, { leads }: Role): void {
+    if (!this.hadFault || !this.reporters.has(node)) this.firstLeaders[leads ? 'add' : 'delete'](node);
+    this.reporters.add(node);
     if (!leads) return;
     const before = this.lastElected;
     this.lastElected = node;
+    this.allLeaders.add(node);
     // Before the first fault, the leaders of a store with several of them are only seen for the first time.
     if (before !== null && this.hadFault) {
       this.elections++;
@@ -98,11 +114,21 @@ export class StoreWatch implements StoreView {
     for (const listener of this.electionListeners) listener(node);
   }
 
-  faultBegan({ id, targets, groups }: FaultRecord, takesDown: boolean): void {
+  /** An election may be over before the fault is known to be in force. */
+  faultBegins(): void {
     this.hadFault = true;
+  }
+
+  faultBegan({ id, targets, groups }: FaultRecord, takesDown: boolean): void {
     if (groups) this.counts.partitions++;
     const since = this.options.clock.now();
-    this.active.set(id, { targets, ...(groups && { groups }), since, takesDown, writers: new Set(), asked: new Set() });
+    const seen = { writers: new Set<NodeName>(), asked: new Set<NodeName>(), keys: new Map() };
+    this.active.set(id, { targets, ...(groups && { groups }), since, takesDown, ...seen });
+  }
+
+  /** Undefined unless it is in force. */
+  activeFault(id: number): ActiveFault | undefined {
+    return this.active.get(id);
   }
 
   faultEnds(id: number): void {
@@ -113,16 +139,22 @@ export class StoreWatch implements StoreView {
     if ([...writers].some(writer => [...asked].some(node => areApart(writer, node)))) this.counts.contested++;
   }
 
-  requested({ node }: InvokeEvent): void {
+  requested({ node, key }: InvokeEvent): void {
     if (node === null || this.isDown(node)) return;
-    for (const { asked } of this.active.values()) asked.add(node);
+    for (const { asked, keys, targets } of this.active.values()) {
+      asked.add(node);
+      if (!targets.includes(node) && !keys.has(key)) keys.set(key, false);
+    }
   }
 
-  served({ node, time: sentAt }: InvokeEvent, isWrite: boolean): void {
+  served({ node, time: sentAt, key }: InvokeEvent, isWrite: boolean): void {
     if (node === null) return;
     this.servedCount++;
     if (!this.hadFault) this.usualServers.add(node);
-    for (const { since, writers } of this.active.values()) if (isWrite && sentAt >= since) writers.add(node);
+    for (const { since, writers, keys, targets } of this.active.values()) {
+      if (isWrite && sentAt >= since) writers.add(node);
+      if (!targets.includes(node) && sentAt >= since) keys.set(key, true);
+    }
     for (const listener of this.servedListeners) listener({ node, sentAt, isWrite });
   }
 

@@ -6,7 +6,7 @@ import { correctLevel } from '../correct-level.ts';
 import { withCrossings } from '../crossings.ts';
 import { damageNotes } from '../damaged.ts';
 import type { Reach, RunFacts } from '../facts.ts';
-import { noLeaderNote, skippedNote } from '../nemesis/notes.ts';
+import { leaderFacts, noLeaderNote, skippedNote } from '../nemesis/notes.ts';
 import { addRecorded } from '../recorded-operations.ts';
 import type { Healed } from './heal.ts';
 import { mergeFacts, type PhaseResult, type StartedRun } from './phase.ts';
@@ -31,6 +31,7 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   const all = inputs.phases.map(({ facts }) => facts);
   all.push(inputs.healed.recovery.factsOf(run.userSignal.aborted));
   all.push({ notes: await closingNotes(run, inputs) });
+  all.push(leaderFacts(run, inputs.faults.nemesis));
   all.push({ doubts: open.takeDoubts?.() ?? [] });
   const crashes = ((await open.cluster.crashes?.()) ?? []).map(crash => run.exits.withHint(crash));
   if (crashes[0]) all.push({ crashed: crashes[0].sentence, crashes });

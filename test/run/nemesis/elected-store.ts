@@ -9,25 +9,46 @@ const disposable = { [Symbol.asyncDispose]: async () => undefined };
 
 /**
  * `bug`: `stale` serves reads from the node's old copy, and `late-ack` acknowledges a write that has waited, but drops it.
+ * With `deposed`, only a leader that has lost its majority serves such reads.
+ * `roles`: `all` nodes claim to lead, or the `last` one always does.
+ * `electsOnReturn`: a leader is replaced when it is back.
+ * `shards`: so many leaders share the keys. With 0, any majority serves.
  * `hang`: the leader of that `election` serves nothing `forMs`, or until it is replaced.
  */
 export function runElected(store, request = {}, changes = {}) {
   const usual = { nemesis: ['elections'], timeLimit: '15s', concurrency: '2n' };
-  return runInSimulatedTime((nodes, clock) => open(store, nodes, clock), {
+  return runInSimulatedTime((nodes, clock) => openShards(store, nodes, clock), {
     request: { ...usual, ...request },
     changes,
     abortAtMs: store.abortAtMs,
+    wrapUpAtMs: store.wrapUpAtMs,
   });
 }
 
-function open({ electionMs = 1_200, bug, hang, hidesRoles }, nodes, clock) {
+function openShards({ shards = 1, roles, hidesRoles, ...store }, nodes, clock) {
   const cluster = new FakeCluster(nodes);
+  const all = Array.from({ length: shards || 1 }, (_, at) =>
+    open({ ...store, first: nodes[at], isLeaderless: shards === 0 }, cluster, clock),
+  );
+  const connect = async node => ({
+    ...disposable,
+    invoke: (operation, context) =>
+      all[Buffer.from(`${operation.key}`).at(-1) % all.length].invoke(node, operation, context),
+  });
+  const claims = node => (roles ? roles === 'all' || node === nodes.at(-1) : all.some(({ leads }) => leads(node)));
+  const role = async node => (all[0].down.has(node) ? null : { leads: claims(node) });
+  return { ...disposable, cluster, connect, ...(!hidesRoles && { role }) };
+}
+
+function open({ electionMs = 1_200, bug, hang, electsOnReturn, first, isLeaderless }, cluster, clock) {
+  const nodes = cluster.nodes.map(({ name }) => name);
+  const deposed = new Set();
   const values = new Map();
   const copies = new Map();
   const down = new Set();
   const waiting = new Set();
   let cuts = [];
-  let [leader] = nodes;
+  let leader = first;
   let cancelElection = null;
   let elections = 0;
   let isHung = false;
@@ -36,12 +57,15 @@ function open({ electionMs = 1_200, bug, hang, hidesRoles }, nodes, clock) {
     !down.has(other) &&
     !cuts.some(({ from, to }) => [from, to].includes(one) && [from, to].includes(other) && one !== other);
   const hasMajority = node => 2 * nodes.filter(other => reaches(node, other)).length > nodes.length;
-  const works = node => !isHung && hasMajority(leader) && reaches(node, leader);
+  const works = node => (isLeaderless ? hasMajority(node) : !isHung && hasMajority(leader) && reaches(node, leader));
   function update() {
     for (const node of nodes)
       if (works(node)) copies.delete(node);
       else if (!copies.has(node)) copies.set(node, new Map(values));
+    if (!hasMajority(leader)) deposed.add(leader);
+    for (const node of nodes.filter(works)) deposed.delete(node);
     for (const wake of waiting) wake();
+    if (electsOnReturn && cancelElection && hasMajority(leader)) leader = nodes.find(node => node !== leader);
     if (hasMajority(leader)) cancelElection = void cancelElection?.();
     else cancelElection ??= clock.schedule(electionMs, elect);
   }
@@ -71,21 +95,17 @@ function open({ electionMs = 1_200, bug, hang, hidesRoles }, nodes, clock) {
   let messages = 0;
   cluster.network.counters = async () => ({ sent: ++messages, dropped: messages, delayed: messages });
 
-  const connect = async node => ({
-    ...disposable,
-    async invoke({ f, key, value }, { signal }) {
-      const since = clock.now();
-      while (!works(node)) {
-        if (bug === 'stale' && f === 'read' && !down.has(node))
-          return { type: 'ok', value: copies.get(node).get(key) ?? null };
-        await new Promise(resolve => waiting.add(resolve));
-        if (signal.aborted) return { type: 'info' };
-      }
-      if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
-      if (bug !== 'late-ack' || clock.now() - since < 1.1e9) values.set(key, value);
-      return { type: 'ok' };
-    },
-  });
-  const role = async node => (down.has(node) ? null : { leads: node === leader });
-  return { ...disposable, cluster, connect, ...(!hidesRoles && { role }) };
+  async function invoke(node, { f, key, value }, { signal }) {
+    const since = clock.now();
+    while (!works(node)) {
+      const isStale = bug === 'stale' || (bug === 'deposed' && deposed.has(node));
+      if (isStale && f === 'read' && !down.has(node)) return { type: 'ok', value: copies.get(node).get(key) ?? null };
+      await new Promise(resolve => waiting.add(resolve));
+      if (signal.aborted) return { type: 'info' };
+    }
+    if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+    if (bug !== 'late-ack' || clock.now() - since < 1.1e9) values.set(key, value);
+    return { type: 'ok' };
+  }
+  return { invoke, down, leads: node => !isLeaderless && node === leader };
 }

@@ -161,9 +161,10 @@ test('an interrupted run doubts the recovery of its store only if it was still w
 });
 
 test('a store that never fails over is waited for once', async () => {
-  const { verdict, mainMs, facts } = await runElected({ electionMs: 600_000 });
+  const { verdict, faults, facts } = await runElected({ electionMs: 600_000 });
   expect([verdict, facts.stakes.leaderChanges]).toEqual(['pass', 0]);
-  expect(mainMs).toBeLessThan(30_000);
+  const [first, ...later] = faults.map(({ ms }) => ms);
+  expect([first < 32_000, later.length > 2, Math.max(...later) < 8_000]).toEqual([true, true, true]);
 });
 
 test.each([{}, { hidesRoles: true }])(

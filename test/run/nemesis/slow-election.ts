@@ -37,6 +37,8 @@ export async function runInSimulatedTime(openOn, { request = {}, changes = {}, .
   const plan = { ...planned.plan, isElastic: true, ...changes };
   const [clock, stop] = [new FakeClock(), new AbortController()];
   if (options.abortAtMs) clock.schedule(options.abortAtMs, () => stop.abort());
+  const wrapUp = new AbortController();
+  if (options.wrapUpAtMs) clock.schedule(options.wrapUpAtMs, () => wrapUp.abort());
   const open = async () => openOn(plan.nodes, clock);
   const system: System = {
     name: 'slow-election',
@@ -48,7 +50,7 @@ export async function runInSimulatedTime(openOn, { request = {}, changes = {}, .
   const out = mkdtempSync(join(tmpdir(), 'ordeal-failover-'));
   onTestFinished(() => rmSync(out, { recursive: true, force: true }));
   const prepared = { ...planned, plan, system, directory: createRunDirectory(out, plan) };
-  const facts = await clock.run(run({ ...prepared, clock, signal: stop.signal }));
+  const facts = await clock.run(run({ ...prepared, clock, signal: stop.signal, wrapUp: wrapUp.signal }));
   const { verdict, judgement } = (await judgeRun({ ...prepared, facts, policy: defaultPolicy }))();
   const phaseAt = wanted => judgement.phases.find(({ name }) => name === wanted).time;
   return {
