@@ -5,8 +5,7 @@
  * The first faults that oust the leader must really hit it. They wait longer than all others, because only time tells a slow election
  * from a fixed primary. If the roles name no single leader, they are repeated on every node in turn.
  */
-import { once } from 'node:events';
-import type { Nanos, NodeName } from '../../base/names.ts';
+import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
 import { type Clock, nanosPerMs, signalAfter, sleep } from '../../base/time.ts';
 import { type Cue, repetitionStep } from '../../fault/cue.ts';
@@ -16,7 +15,8 @@ import type { Cluster } from '../../runtime/cluster.ts';
 import type { Failovers } from './failovers.ts';
 import type { ScheduleTime } from './schedule-time.ts';
 import { leaderCandidates } from './scopes.ts';
-import type { ActiveFault, Served, StoreWatch } from './store-watch.ts';
+import { aborted, heard, served, stalledKeys, successor } from './store-waits.ts';
+import type { Served, StoreWatch } from './store-watch.ts';
 
 export interface CueOptions {
   readonly schedule: readonly ScheduledFault[];
@@ -47,8 +47,6 @@ interface Step {
 /** Once elections have been timed, a cue waits for so many times the slowest of them, but at least for the shorter time. */
 const patienceFactor = 2;
 const leastPatienceMs = 2_000;
-/** After a node has stood in for the leader: how long to look for keys that the others do not serve, and how long to wait for those. */
-const stalledKeysMs = { look: 300, wait: 5_000 };
 /** Each wait has its own limit. */
 const foreverMs = 86_400_000;
 const betweenStandIns: Cue = { everyNode: true, withinMs: 2_000 };
@@ -65,6 +63,8 @@ export class Cues {
   private readonly nodes: readonly NodeName[];
   private readonly ousted = new Set<NodeName>();
   private hasHitLeader = false;
+  /** Whether the ousters are at work, and none has hit a likely leader yet. */
+  private needsTime = false;
   /** By the id of a fault. Aborted when it is in force, or has been skipped. */
   private readonly begun: Map<number, AbortController>;
   private slowestElectionMs: number | null = null;
@@ -93,9 +93,24 @@ export class Cues {
       if (signal.aborted || time.nowMs() >= atMs) continue;
       const step = { cue, atMs, plannedMs: atMs - fromMs, ousters: cue.election ? this.oustersAt(atMs) : [] };
       await time.holdFor(step.ousters.length > 0 ? this.hitLeader(step) : this.take(step), foreverMs);
+      this.needsTime = false;
       if (!signal.aborted) time.skipTo(atMs);
     }
     this.trickles = false;
+  }
+
+  /** Aborted after so long, but not in the middle of the first failover. */
+  signalAfter(delayMs: number): AbortSignal {
+    const { clock, signal } = this.options;
+    const over = new AbortController();
+    const own = AbortSignal.any([signal]);
+    const wait = async (): Promise<void> => {
+      await sleep(clock, delayMs, own);
+      while (this.needsTime) await sleep(clock, 100, own);
+    };
+    const end = (): void => over.abort();
+    wait().then(end, end);
+    return over.signal;
   }
 
   /** Why the faults that were to change the leader say nothing about that. Null if they do, or if there were none. */
@@ -126,11 +141,11 @@ export class Cues {
     let { ousters } = step;
     // A false leader takes one more turn.
     for (let turn = 1; ; turn++) {
+      this.needsTime = !this.hasLikelyHit();
       await this.take({ ...step, ousters });
       const hit = ousters.flatMap(({ id }) => store.activeFault(id)?.targets ?? []);
       if (signal.aborted) {
-        // A node without which no write succeeded for so long was the leader.
-        this.hasHitLeader = (this.slowestElectionMs ?? -1) >= (store.knowsLeader ? 0 : leastPatienceMs);
+        this.hasHitLeader = this.hasLikelyHit();
         return;
       }
       for (const node of hit) this.ousted.add(node);
@@ -151,6 +166,11 @@ export class Cues {
         inject(fault);
       }
     }
+  }
+
+  /** A node without which no write succeeded for seconds probably was the leader. */
+  private hasLikelyHit(): boolean {
+    return (this.slowestElectionMs ?? -1) >= (this.options.store.knowsLeader ? 0 : leastPatienceMs);
   }
 
   private async take(step: Step): Promise<void> {
@@ -181,35 +201,37 @@ export class Cues {
     if (cue.election) {
       const [ouster] = ousters.flatMap(({ id }) => store.activeFault(id) ?? []);
       const knewLeader = store.knowsLeader;
-      await (ouster && knewLeader ? this.successor(ouster, cue, signal) : this.election(signal));
+      await (ouster && knewLeader
+        ? successor(store, ouster, Math.max(cue.withinMs, leastPatienceMs), signal)
+        : this.election(signal));
       store.awaitedElections++;
       if (knewLeader && !store.knowsLeader) return;
       const tookMs = (clock.now() - since) / nanosPerMs;
       const isFirstInVain = !this.hasWaitedInVain && (ousters.length > 0 ? ouster : store.elections === 0);
       if (!signal.aborted) this.slowestElectionMs = Math.max(this.slowestElectionMs ?? 0, tookMs);
       else if (limit.signal.aborted && isFirstInVain) this.giveUp();
-      if (ouster && !knewLeader) await this.stalledKeys(ouster, signal);
+      if (ouster && !knewLeader) await stalledKeys(this.options, ouster, signal);
     }
     // Only the election may take longer than the cue says.
     using rest = signalAfter(clock, plannedMs + cue.withinMs);
     signal = AbortSignal.any([signal, rest.signal]);
     this.floods = cue.floods === true;
     let writes = cue.writes ?? 0;
-    if (writes > 0) await this.served(({ isWrite, sentAt }) => isWrite && sentAt >= since && --writes === 0, signal);
+    if (writes > 0) await served(store, ({ isWrite, sentAt }) => isWrite && sentAt >= since && --writes === 0, signal);
     this.floods = false;
     const servers = new Set<NodeName>();
     const hasEveryNode = ({ node, sentAt }: Served): boolean =>
       sentAt >= since && servers.add(node).size >= store.usualServers.size;
-    if (cue.everyNode) await this.served(hasEveryNode, signal);
+    if (cue.everyNode) await served(store, hasEveryNode, signal);
     if (cue.thenMs) await sleep(clock, cue.thenMs, signal).catch(() => undefined);
   }
 
   /** Another restart or election may repair a cluster that hangs, and the checks after healing would then never see that. */
   private async endOfOutage(): Promise<void> {
-    const { clock, signal, outageLimitMs, onHang } = this.options;
+    const { clock, signal, store, outageLimitMs, onHang } = this.options;
     if (outageLimitMs === undefined || signal.aborted) return;
     using limit = signalAfter(clock, outageLimitMs);
-    await this.served(() => true, AbortSignal.any([signal, limit.signal]));
+    await served(store, () => true, AbortSignal.any([signal, limit.signal]));
     this.endedInOutage = limit.signal.aborted || signal.aborted;
     if (limit.signal.aborted) onHang();
   }
@@ -223,44 +245,13 @@ export class Cues {
     const { store, clock } = this.options;
     const since = clock.now();
     if (!store.knowsLeader)
-      return await this.served(
+      return await served(
+        store,
         ({ node, sentAt, isWrite }) => isWrite && sentAt >= since && !store.isCutOff(node),
         signal,
       );
     if (store.elections > this.electionsSeen) return;
     await heard(signal, done => store.onElected(done));
-  }
-
-  /** Waits for another leader. If the other nodes keep acknowledging writes without one, the roles are wrong. */
-  private async successor({ targets, since }: ActiveFault, { withinMs }: Cue, signal: AbortSignal): Promise<void> {
-    const { store } = this.options;
-    const isOther = (node: NodeName | null): boolean => node !== null && !targets.includes(node);
-    if (isOther(store.lastElected)) return;
-    const found = new AbortController();
-    const stopListening = store.onElected(node => (isOther(node) ? found.abort() : undefined));
-    const stop = AbortSignal.any([signal, found.signal]);
-    let firstAt: Nanos | undefined;
-    const isLate = ({ node, sentAt, isWrite }: Served): boolean =>
-      isWrite &&
-      sentAt >= since &&
-      isOther(node) &&
-      sentAt - (firstAt ??= sentAt) > Math.max(withinMs, leastPatienceMs) * nanosPerMs;
-    await this.served(isLate, stop);
-    if (!stop.aborted) store.falseLeader = targets[0] ?? null;
-    stopListening();
-  }
-
-  /** With a leader for each shard, most keys need no election. */
-  private async stalledKeys({ keys }: ActiveFault, signal: AbortSignal): Promise<void> {
-    const { clock } = this.options;
-    await sleep(clock, stalledKeysMs.look, signal).catch(() => undefined);
-    const asked = [...keys.keys()];
-    using limit = signalAfter(clock, stalledKeysMs.wait);
-    await this.served(() => asked.every(key => keys.get(key)), AbortSignal.any([signal, limit.signal]));
-  }
-
-  private served(isLast: (served: Served) => boolean, signal: AbortSignal): Promise<void> {
-    return heard(signal, done => this.options.store.onServed(served => (isLast(served) ? done() : undefined)));
   }
 }
 
@@ -271,16 +262,4 @@ function stepsOf(schedule: readonly ScheduledFault[]): readonly { atMs: number; 
       { atMs: endMs, cue: endsOn },
     ])
     .toSorted((one, other) => one.atMs - other.atMs);
-}
-
-/** Resolves when the listener that `listen` adds is done, or after the abort. */
-async function heard(signal: AbortSignal, listen: (done: () => void) => () => void): Promise<void> {
-  const done = new AbortController();
-  const stopListening = listen(() => done.abort());
-  await aborted(AbortSignal.any([signal, done.signal]));
-  stopListening();
-}
-
-async function aborted(signal: AbortSignal): Promise<void> {
-  if (!signal.aborted) await once(signal, 'abort');
 }

@@ -5,6 +5,7 @@ import { Random } from '../../base/random.ts';
 import { nanosPerMs, nanosPerSecond } from '../../base/time.ts';
 import { withFollowUpReads } from '../follow-up-reads.ts';
 import type { Accounts } from '../../checker/accounts.ts';
+import { hasCue } from '../../fault/cue.ts';
 import type { Generator } from '../../generator/generator.ts';
 import type { Inventory } from '../../generator/inventory.ts';
 import { keysForFinalReads } from '../../generator/keys.ts';
@@ -95,6 +96,7 @@ function endOfWorkload({ plan, signal, wrapUp, violationProved }: StartedRun, ne
   if (wrapUp) endings.push(wrapUp);
   if (violationProved) endings.push(violationProved);
   if (plan.isElastic) endings.push(nemesis.signalAt(plan.timeLimitMs));
+  if (plan.schedule.some(hasCue)) endings.push(nemesis.cues.signalAfter(plan.timeLimitMs + slackOf(plan)));
   return AbortSignal.any(endings);
 }
 
@@ -129,7 +131,8 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   let invocations = 0;
   const { store, cues } = faults.nemesis;
   const paced = underLoad({ ...run, ...load, cues }, random.fork('stagger'), main);
-  const limited = timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced);
+  const limitNanos = (plan.timeLimitMs + slackOf(plan)) * nanosPerMs;
+  const limited = plan.schedule.some(hasCue) ? paced : timeLimit(limitNanos, paced);
   const nextProcess = await askClients(run, {
     ...clientsFor(run, limited, load),
     takesClients: node => takesClients(run, node),

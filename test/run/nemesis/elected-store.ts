@@ -12,6 +12,7 @@ const disposable = { [Symbol.asyncDispose]: async () => undefined };
  * With `deposed`, only a leader that has lost its majority serves such reads.
  * `roles`: `all` nodes claim to lead, or the `last` one always does.
  * `electsOnReturn`: a leader is replaced when it is back.
+ * `startMs`: how long the first election takes.
  * `shards`: so many leaders share the keys. With 0, any majority serves.
  * `hang`: the leader of that `election` serves nothing `forMs`, or until it is replaced.
  */
@@ -40,7 +41,7 @@ function openShards({ shards = 1, roles, hidesRoles, ...store }, nodes, clock) {
   return { ...disposable, cluster, connect, ...(!hidesRoles && { role }) };
 }
 
-function open({ electionMs = 1_200, bug, hang, electsOnReturn, first, isLeaderless }, cluster, clock) {
+function open({ electionMs = 1_200, bug, hang, startMs = 0, electsOnReturn, first, isLeaderless }, cluster, clock) {
   const nodes = cluster.nodes.map(({ name }) => name);
   const deposed = new Set();
   const values = new Map();
@@ -51,7 +52,8 @@ function open({ electionMs = 1_200, bug, hang, electsOnReturn, first, isLeaderle
   let leader = first;
   let cancelElection = null;
   let elections = 0;
-  let isHung = false;
+  let isHung = startMs > 0;
+  if (isHung) clock.schedule(startMs, endHang);
   const reaches = (one, other) =>
     !down.has(one) &&
     !down.has(other) &&

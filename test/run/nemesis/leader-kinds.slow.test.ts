@@ -13,7 +13,10 @@ const storeOf = (fields, roles) => fc.tuple(fc.record(fields), roles).map(([stor
 
 const electing = {
   'elected fast': storeOf({ electionMs: fast }, truthful),
-  'elected slowly': storeOf({ electionMs: slow }, fc.oneof(truthful, fc.constant({ roles: 'all' }))),
+  'elected slowly': storeOf(
+    { electionMs: slow, startMs: fc.oneof(fc.constant(0), slow) },
+    fc.oneof(truthful, fc.constant({ roles: 'all' })),
+  ),
   misreported: storeOf({ electionMs: fast }, misreported),
   'one for each shard': storeOf({ electionMs: fast, shards: fc.integer({ min: 2, max: 3 }) }, truthful),
 };
@@ -42,6 +45,11 @@ test.each(Object.entries({ ...electing, ...notElecting }))('a correct store pass
     expect(faults.length).toBeGreaterThan(2);
   });
   await fc.assert(property, runs);
+});
+
+test('a slow first election leaves the time for a slow failover', async () => {
+  const { verdict, facts } = await runElected({ hidesRoles: true, startMs: 26_000, electionMs: 26_000 }, { rate: 10 });
+  expect([verdict, facts.stakes.contested > 0]).toEqual(['pass', true]);
 });
 
 test.each(['all', 'last'])(
