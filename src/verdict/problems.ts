@@ -195,7 +195,8 @@ function unrecovered(check: RecoveryCheck, isInterrupted = false): readonly Prob
   const { reasons = [], trouble, endedBecause, waitedMs = 0 } = check;
   const problems = reasons.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] }));
   if (endedBecause === undefined && !(trouble && isInterrupted)) return problems;
-  const stuck = trouble ? [`the store had not recovered after ${formatDurationMs(waitedMs)}: ${trouble.words}`] : [];
+  const what = check.name === 'quorum' ? 'the quorum proof had not ended' : 'the store had not recovered';
+  const stuck = trouble ? [`${what} after ${formatDurationMs(waitedMs)}: ${trouble.words}`] : [];
   const why = endedBecause === undefined ? [] : [`the run stopped waiting, because ${endedBecause}`];
   const code = why.length > 0 ? 'cut-short' : trouble?.isLong ? 'not-ready' : 'open';
   return [{ kind: 'undecided', code, title: 'The store had not recovered', messages: [...stuck, ...why] }];

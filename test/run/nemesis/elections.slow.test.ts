@@ -147,15 +147,18 @@ test('a run whose store recovers only after the time limit says that it has omit
   expect([verdict, facts.caveats]).toEqual(['pass', [expect.stringContaining('served nothing')]]);
 });
 
-test('an interrupted run doubts the recovery of its store only if it was still waiting for that', async () => {
+test('an interrupted run says for which check it was still waiting', async () => {
   const property = fc.asyncProperty(fc.integer({ min: 20_000, max: 28_000 }), async abortAtMs => {
-    const isDoubted = async (store, request) => {
+    const openIn = async (store, request) => {
       const { facts, reasons } = await runElected({ abortAtMs, ...store }, { timeLimit: '3s', ...request });
-      expect(facts.interrupted).toBe(true);
-      return reasons.join().includes('for the store to recover');
+      const { name, trouble } = facts.recovery.find(({ state }) => state === 'open');
+      expect([facts.interrupted, reasons.join().includes(trouble.words)]).toEqual([true, true]);
+      return [name, facts.hadRecovered];
     };
-    expect(await isDoubted({ electionMs: 28_000 }, { nemesis: ['none'], quorum: 'required' })).toBe(false);
-    expect(await isDoubted({ hang: { election: 1, forMs: 3_600_000 }, abortAtMs: abortAtMs + 20_000 }, {})).toBe(true);
+    const inProof = await openIn({ electionMs: 28_000 }, { nemesis: ['none'], quorum: 'required' });
+    expect(inProof).toEqual(['quorum', true]);
+    const hung = await openIn({ hang: { election: 1, forMs: 3_600_000 }, abortAtMs: abortAtMs + 20_000 }, {});
+    expect(hung).toEqual(['final-reads', undefined]);
   });
   await fc.assert(property, { numRuns: 3 });
 });
