@@ -3,7 +3,7 @@ import type { Guarantee } from './claims.ts';
 
 export interface RecoveryCheck {
   /** `nodes`: those that faults stopped are ready again. `cluster`: the store says that they work together. */
-  readonly name: 'nodes' | 'cluster' | 'final-reads' | 'drain' | 'probe' | 'quorum';
+  readonly name: 'nodes' | 'cluster' | 'final-reads' | 'drain' | 'probe' | 'quorum' | 'keys';
   /** `open`: its wait was ended before the store had recovered or used up its allowance. */
   readonly state: 'met' | 'missed' | 'open';
   readonly waitedMs?: number;

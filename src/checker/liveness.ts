@@ -78,11 +78,12 @@ function checkProbe(probe: LivenessRecord): CheckResult {
     anomalies.add(kind, () => explain(problem, attempts));
   };
   const { stale, silent } = unmetChecks(probe);
-  if (!accepted) report('writes-unavailable', 'no node accepted a write', writes);
+  if (!accepted) report('writes-unavailable', describeOutage(probe, 'no node accepted a write'), writes);
   else if (stale.length > 0)
     report('write-not-visible', `${accepted.node} accepted a write, but ${names(stale)} did not show it`, stale);
   for (const attempt of silent) report('unresponsive-node', `${attempt.node} served no request`, [attempt]);
-  if (rejected.length > 0) report('writes-unavailable', 'no node accepted a write to an existing key', rejected);
+  if (rejected.length > 0)
+    report('writes-unavailable', describeOutage(probe, 'no node accepted a write to an existing key'), rejected);
   for (const attempt of hung) report('unresponsive-node', `${attempt.node} responded to no write`, [attempt]);
   const quorum = probe.quorum && checkQuorum(probe.quorum);
   const cuts = probe.quorum && checkCuts(probe.quorum);
@@ -114,6 +115,12 @@ function checkProbe(probe: LivenessRecord): CheckResult {
     return { checker, validity: 'unknown', reason: 'no-data', detail, summary: detail, stats };
   }
   return { ...anomalies.result({ stats, summary, missing: null }), summary };
+}
+
+function describeOutage({ keys }: LivenessRecord, otherwise: string): string {
+  if (!keys) return otherwise;
+  const others = countOf(keys.accepted, 'other key');
+  return `${others} worked, but no node accepted a write to some keys (such as ${enumerate(keys.failed, 8)})`;
 }
 
 function describeSuccess({ visibility, checks }: LivenessRecord, accepted: ProbeAttempt): string {

@@ -1,5 +1,5 @@
 /** A liveness probe: the new write that a healed store must accept, and the read that shows it. */
-import type { NodeName } from '../base/names.ts';
+import type { Key, NodeName } from '../base/names.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 
 export interface Probe {
@@ -11,6 +11,8 @@ export interface Probe {
   write(client: ProbeClient, fresh: number, settled?: unknown): Promise<ProbeCheck | boolean>;
   /** Writes again with the function and keys of an earlier successful write. Resolves to whether that was accepted. */
   rewrite?(client: ProbeClient, fresh: number, earlier: Invocation): Promise<boolean>;
+  /** Writes `fresh` to one key, which may exist or be a new number. Resolves to whether that was accepted. It finds dead shards. */
+  writeKey?(client: ProbeClient, fresh: number, key: Key): Promise<boolean>;
   /** Whether a read removes the write, so that only one node can show it. @default false */
   readonly isConsumed?: boolean;
   /** Whether it touches nothing but the `key` of each operation. It is then tried before the faults too, as part of the history. @default false */

@@ -40,7 +40,7 @@ export interface ProbeObservations {
   readonly writes: readonly ProbeAttempt[];
   /** After an accepted write: reads of it or, without visibility, a request to each serving node. */
   readonly checks: readonly ProbeAttempt[];
-  /** The attempts at a write to an existing key that no node accepted. */
+  /** The attempts at a write to one particular key that no node accepted. */
   readonly rejected?: readonly ProbeAttempt[];
   /** The nodes that accepted writes earlier, and now time out on every write. */
   readonly hung?: readonly ProbeAttempt[];
@@ -51,6 +51,8 @@ export interface LivenessRecord extends ProbeObservations {
   /** The functions of the workload that do not write. */
   readonly readFunctions: readonly string[];
   readonly quorum?: QuorumRecord;
+  /** If only some keys accept no write: examples of them, and the number of others that accepted one. */
+  readonly keys?: { readonly failed: readonly string[]; readonly accepted: number };
 }
 
 export const noObservations: ProbeObservations = { visibility: 'none', serving: [], writes: [], checks: [] };

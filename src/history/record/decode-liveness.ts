@@ -18,7 +18,18 @@ import { Members } from './members.ts';
 /** Throws `Malformed`. */
 export function decodeLiveness(line: Members): LivenessRecord {
   const members = new Members(line.record('probe'), 'probe.');
-  members.only(['status', 'readFunctions', 'visibility', 'serving', 'writes', 'checks', 'rejected', 'hung', 'quorum']);
+  members.only([
+    'status',
+    'readFunctions',
+    'visibility',
+    'serving',
+    'writes',
+    'checks',
+    'rejected',
+    'hung',
+    'quorum',
+    'keys',
+  ]);
   return {
     status: members.oneOf('status', probeStatuses),
     readFunctions: members.strings('readFunctions'),
@@ -28,8 +39,14 @@ export function decodeLiveness(line: Members): LivenessRecord {
     checks: decodeAttempts(members, 'checks'),
     ...('rejected' in members.raw && { rejected: decodeAttempts(members, 'rejected') }),
     ...('hung' in members.raw && { hung: decodeAttempts(members, 'hung') }),
+    ...('keys' in members.raw && { keys: decodeKeys(new Members(members.record('keys'), 'probe.keys.')) }),
     ...('quorum' in members.raw && { quorum: decodeQuorum(new Members(members.record('quorum'), 'probe.quorum.')) }),
   };
+}
+
+function decodeKeys(keys: Members): NonNullable<LivenessRecord['keys']> {
+  keys.only(['failed', 'accepted']);
+  return { failed: keys.strings('failed'), accepted: keys.whole('accepted') };
 }
 
 function decodeQuorum(quorum: Members): QuorumRecord {

@@ -14,6 +14,7 @@ import { EarlierData } from './earlier-data.ts';
 import { Leaders } from './leaders.ts';
 import { Rewrites } from './rewrites.ts';
 import { Successes } from './successes.ts';
+import { WrittenKeys } from './written-keys.ts';
 
 export class Activity {
   readonly backlog: Backlog | undefined;
@@ -23,6 +24,7 @@ export class Activity {
   /** The last successful invocation of each function in the main phase. Read-only transactions are left out. */
   readonly lastSuccess = new Map<string, InvokeEvent>();
   readonly successes = new Successes();
+  readonly keys = new WrittenKeys();
   readonly rewrites: Rewrites;
   readonly evidence = new Evidence();
   readonly leaders = new Leaders();
@@ -37,6 +39,7 @@ export class Activity {
   private readonly routineFailures = new Map<string, Habit>();
   /** A node succeeds again after another node did. */
   private readonly alternation = new Habit();
+  private readonly readFunctions: readonly string[];
   private readonly succeeded = new Set<NodeName>();
   private readonly pending = new Map<ProcessId, InvokeEvent>();
   private phase: PhaseName = 'start';
@@ -48,6 +51,7 @@ export class Activity {
   constructor(backlog?: Backlog, readFunctions: readonly string[] = []) {
     this.rewrites = new Rewrites(readFunctions);
     this.backlog = backlog;
+    this.readFunctions = readFunctions;
   }
 
   see(event: HistoryEvent): void {
@@ -59,6 +63,7 @@ export class Activity {
       this.activeFaults += event.phase === 'begin' ? 1 : -1;
       this.recent.clear();
       this.rewrites.seeFault();
+      this.keys.hadFault = true;
       this.evidence.seeFault(event.index);
     }
   }
@@ -96,6 +101,7 @@ export class Activity {
       this.finalReaders.set(node, type === 'ok');
     if (this.phase === 'final-reads' && type === 'ok') this.lastFinalResult = value;
     if (this.phase !== 'main') return;
+    if (isWrite(invocation, this.readFunctions)) this.keys.see(invocation, { type, value });
     if (isWrite(invocation, [])) {
       this.invoked.add(f);
       this.rewrites.see(invocation, { type, value });

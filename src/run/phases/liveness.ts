@@ -8,13 +8,14 @@ import { checkCuts } from '../../checker/cuts.ts';
 import { checkQuorum } from '../../checker/quorum.ts';
 import { messageOf } from '../../client/client.ts';
 import { hasCue } from '../../fault/cue.ts';
-import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
+import type { QuorumRecord } from '../../history/liveness.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
 import { passedOn } from '../rehearsal/passed.ts';
 import { type FailedProbe, hasPassed, whyUnfounded } from '../rehearsal/unfounded.ts';
 import { isAskedFor, shapesFor } from '../liveness/cuts.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
+import { probeKeys } from '../liveness/probe-keys.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import {
   excusesPauses,
@@ -40,8 +41,7 @@ interface Inputs {
   readonly reads: FinalReads;
 }
 
-interface Probed {
-  readonly record: LivenessRecord;
+interface Probed extends ProbedStore {
   /** Null unless this run can make the quorum proof. */
   readonly prover: Prover | null;
 }
@@ -90,9 +90,11 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
   const { latest: leader } = activity.leaders;
   // Checking a history blocks the thread, and pausing nodes would disturb the final reads of other workloads.
   const proof = await run.mix.together(probed?.prover ?? null, proveOnce);
-  if (probed === null || wasInterrupted) return { facts: {} };
+  const isOver = probed === null || wasInterrupted;
+  const record = isOver || hasFailed(proof) ? probed?.record : await probeKeys(run, probed, inputs.healed.recovery);
+  await run.mix.together(null, () => undefined);
+  if (isOver || !record) return { facts: {} };
 
-  const { record } = probed;
   const led = [leader, ...(proof?.shown ?? [])];
   const unseen = inputs.reads.agreed ? unseenFollowers(run, led) : [];
   const own = probed.prover && proof?.results.get(probed.prover);
@@ -119,6 +121,12 @@ function forRecord(
   if (!isExploratory || quorum?.basis !== 'required' || quorum.unread === undefined) return { quorum, caveats: [] };
   const { unread, ...rest } = quorum;
   return { quorum: rest, caveats: [`the quorum proof of ${plan.workload} read no earlier data: ${unread}`] };
+}
+
+function hasFailed(proof: Proof | undefined): boolean {
+  return [...(proof?.results.values() ?? [])].some(
+    each => 'error' in each || checkQuorum(each.quorum).status === 'broken',
+  );
 }
 
 /** Each turn costs an election, so an audit leaves them to its long episodes of elections. */
@@ -160,7 +168,7 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
       return checked.record;
     },
   });
-  return { record: probed.record, prover: agreed ? await proverOf(run, probed, recovery) : null };
+  return { ...probed, prover: agreed ? await proverOf(run, probed, recovery) : null };
 }
 
 /** Ends the run if the probe has failed, and could not have passed without faults either. */

@@ -16,6 +16,11 @@ export const probe: Probe = {
       return Array.isArray(balances) && balances[0] < 0 && balances[1] > 0;
     };
   },
+  async writeKey(writer, _fresh, key) {
+    return wasProcessed(
+      await writer.send({ f: 'transfer', key: null, value: [2 * Number(key), 2 * Number(key) + 1, 1] }),
+    );
+  },
   async rewrite(writer, _fresh, { f, key, value }) {
     return f !== 'transfer' || wasProcessed(await writer.send({ f, key, value }));
   },

@@ -12,6 +12,9 @@ export const probe: Probe = {
       return value === fresh || value === fresh + 1;
     };
   },
+  async writeKey(writer, fresh, key) {
+    return (await writer.send({ f: 'write', key, value: fresh })).type === 'ok';
+  },
   async rewrite(writer, fresh, { f, key }) {
     if (f !== 'write' && f !== 'cas') return true;
     if (f === 'cas') {

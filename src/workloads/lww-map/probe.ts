@@ -9,6 +9,11 @@ export const probe: Probe = {
     await writer.call({ f: 'put', key, value: fresh });
     return async reader => (await reader.call({ f: 'get', key, value: null })) === fresh;
   },
+  async writeKey(writer, fresh, key) {
+    return wasProcessed(
+      await writer.send({ f: 'put', key: typeof key === 'number' ? `probe-${key}` : key, value: fresh }),
+    );
+  },
   async rewrite(writer, fresh, { f, key }) {
     if (f !== 'put' && f !== 'remove') return true;
     // A store may refuse a write that is older than its value, or the removal of an absent key.

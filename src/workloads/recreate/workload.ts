@@ -36,6 +36,10 @@ export const recreate: BuiltInWorkload = {
   selfTest: { isRecorded: false, trials: round => [...trials(round, () => []), ...deleting(unusedNumber + 2 * round)] },
   probe: {
     ...writeOnce.probe,
+    async writeKey(writer, fresh, key) {
+      await writer.send({ f: 'delete', key, value: null });
+      return (await writer.send({ f: 'write', key, value: fresh })).type === 'ok';
+    },
     async rewrite(writer, fresh, { f, key }) {
       // The workload writes only keys that do not exist. If this one is gone already, the store may refuse to delete it.
       await writer.send({ f: 'delete', key, value: null });

@@ -14,5 +14,9 @@ export const shardedSet: BuiltInWorkload = {
   audit: { faults: ['move-shards'] },
   checkers: ['set'],
   main: ({ random }) => growing({ f: 'add', random, readShare: 0 }),
+  probe: {
+    ...addsToSet.probe,
+    writeKey: async (writer, _fresh, value) => (await writer.send({ f: 'add', key: null, value })).type === 'ok',
+  },
   selfTest: growingSelfTest('add'),
 };

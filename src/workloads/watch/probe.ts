@@ -29,6 +29,9 @@ export const probe: Probe = {
     };
     return everyRead([delivers(watchFrom(fresh, revision), fresh), delivers(ofEntry, fresh), isListed]);
   },
+  async writeKey(writer, fresh, key) {
+    return isRevision(await writer.call(put(key, fresh)));
+  },
   async rewrite(writer, fresh, { f, key }) {
     if (!isRevision(await writer.call(put(key, fresh)))) return false;
     return f !== 'delete-entry' || isRevision(await writer.call({ f, key, value: { name } }));

@@ -93,6 +93,9 @@ function probe({ read, write, argumentFor = value => value }: DataTypeOperations
         return Array.isArray(shown) && shown.includes(fresh);
       };
     },
+    async writeKey(writer, fresh, key) {
+      return (await writer.send({ f: write, key, value: argumentFor(fresh) })).type === 'ok';
+    },
     async rewrite(writer, fresh, { f, key }) {
       await writer.call({ f: write, key, value: argumentFor(fresh) });
       if (f !== write) await writer.call({ f, key, value: fresh });

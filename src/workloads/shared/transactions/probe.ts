@@ -17,6 +17,9 @@ export function transactionProbe(writing: Writing): Probe {
         return Array.isArray(found) ? found.includes(fresh) : found === fresh;
       };
     },
+    async writeKey(writer, fresh, key) {
+      return (await writer.send({ f: 'txn', key: null, value: [[writing, key, firstValue + fresh]] })).type === 'ok';
+    },
     async rewrite(writer, fresh, earlier) {
       if (earlier.f !== 'txn') return true;
       const keys = new Set(accessesOf(earlier).flatMap(([f, key]) => (f === writing ? [key] : [])));

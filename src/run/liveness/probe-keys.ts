@@ -1,0 +1,193 @@
+/**
+ * A dead shard rejects only its own keys. So this writes every key whose last write failed, a sample of the others, and new ones.
+ * It follows the quorum proof, because a write repairs a replica that lacks the key.
+ *
+ * Each lane writes until a key fails. Those keys are then retried together, and the others are not held to the time that this takes.
+ */
+import type { Key } from '../../base/names.ts';
+import { nanosPerMs } from '../../base/time.ts';
+import { Attempts, type ProbeOptions, repeat, type Task } from '../../generator/run-probe.ts';
+import { firstGroupKeys } from '../../generator/shaped-keys.ts';
+import { unusedNumber } from '../../generator/trial.ts';
+import type { LivenessRecord } from '../../history/liveness.ts';
+import type { StartedRun } from '../phases/phase.ts';
+import type { Recovery } from '../recovery/recovery.ts';
+import { hasPassed } from '../rehearsal/unfounded.ts';
+import type { ProbedStore } from './probe-store.ts';
+
+/** So many keys miss one of 64 hashed shards once in 3,000 runs. */
+const sampleSize = 512;
+/** A slow store gets no more than these, and the keys that failed. */
+const leastSample = 16;
+/** When the rest of the sample is dropped. An audit has many episodes, each with other keys. */
+const sampleMs = { run: 3_000, episode: 300 };
+const mostLanes = 8;
+
+/** Adds to the record of the probe. Null if the run was aborted before that could pass. */
+export async function probeKeys(
+  run: StartedRun,
+  { record, probing }: ProbedStore,
+  recovery: Recovery,
+): Promise<LivenessRecord | null> {
+  if (!probing?.probe.writeKey) return record;
+  if (!hasPassed(record)) {
+    // One pass shows whether the outage is that of some keys.
+    const isOutage = Boolean(record.rejected?.length) || record.writes.every(({ result }) => result !== 'ok');
+    const writer = new KeyWriter(run, probing);
+    return isOutage && !run.signal.aborted ? { ...record, ...writer.extentOf(await writer.advance()) } : record;
+  }
+  const writer = new KeyWriter(run, { ...probing, writeDeadlineMs: recovery.allowanceMs('rejected-write') });
+  const { stuck } = await recovery.until('keys', async () => {
+    const left = await writer.writeAll();
+    return { stuck: left, isMet: left.length === 0 };
+  });
+  if (run.signal.aborted) return null;
+  return stuck[0] ? { ...record, rejected: stuck[0].attempts.latest(), ...writer.extentOf(stuck) } : record;
+}
+
+interface Target {
+  readonly key: Key;
+  readonly attempts: Attempts;
+}
+
+class KeyWriter {
+  private readonly run: StartedRun;
+  private readonly options: ProbeOptions;
+  private required: Key[];
+  private optional: Key[];
+  private nodes: ProbeOptions['nodes'];
+  private accepted = 0;
+  private timeouts = 0;
+  private readonly begunAt: number;
+  private longestWait = 0;
+
+  constructor(run: StartedRun, options: ProbeOptions) {
+    const { worked, failed } = run.activity.keys;
+    this.run = run;
+    this.nodes = options.nodes;
+    this.options = {
+      ...options,
+      send: async (...request) => {
+        const completion = await options.send(...request);
+        if (completion.errorCode === 'timeout') this.timeouts++;
+        return completion;
+      },
+    };
+    const sample = sampleOf(options.probe.rewrite ? [...worked] : [], options.fresh);
+    // A workload that borrows its probe may write some keys in vain by design.
+    const suspects = [...failed].filter(key => run.workload.probe !== undefined || worked.has(key)).toReversed();
+    this.required = [...new Set([...sample.slice(0, leastSample), ...suspects])];
+    this.optional = sample.slice(leastSample).filter(key => !failed.has(key));
+    this.begunAt = options.clock.now();
+  }
+
+  /** Returns the keys that missed their allowance. */
+  async writeAll(): Promise<readonly Target[]> {
+    const { clock, writeDeadlineMs } = this.options;
+    const retrying = { ...this.options, unmet: 'no node accepted a write to some keys' };
+    for (let since = clock.now(); !this.run.signal.aborted; since = clock.now()) {
+      let stuck = await this.advance();
+      if (stuck.length === 0) break;
+      stuck = await this.unexcused(stuck);
+      await repeat(retrying, writeDeadlineMs, async () => {
+        const accepted = await Promise.all(stuck.map(target => this.write(target)));
+        stuck = stuck.filter((_, at) => !accepted[at]);
+        return stuck.length === 0;
+      });
+      if (stuck.length > 0) return stuck;
+      this.longestWait = Math.max(this.longestWait, clock.now() - since);
+    }
+    return [];
+  }
+
+  /** Returns the key at which each lane stopped. A client program takes too long to start for a second lane. */
+  async advance(): Promise<readonly Target[]> {
+    const { open, plan } = this.run;
+    const lane = async (): Promise<readonly Target[]> => {
+      for (let key = this.next(); key !== undefined; key = this.next()) {
+        const target = this.target(key);
+        if (!(await this.write(target))) return [target];
+      }
+      return [];
+    };
+    const length = open.clientIsProgram ? 1 : Math.min(mostLanes, plan.concurrency);
+    return (await Promise.all(Array.from({ length }, lane))).flat();
+  }
+
+  extentOf(stuck: readonly Target[]): Pick<LivenessRecord, 'keys'> {
+    const failed = stuck.map(({ key }) => String(key));
+    return this.accepted > 0 && failed.length > 0 ? { keys: { failed, accepted: this.accepted } } : {};
+  }
+
+  private next(): Key | undefined {
+    const { clock, signal, isExploratory } = this.run;
+    const spentMs = (clock.now() - this.begunAt - this.longestWait) / nanosPerMs;
+    const limitMs = isExploratory ? sampleMs.episode : sampleMs.run;
+    if (signal.aborted || spentMs > Math.max(limitMs, this.options.writeDeadlineMs)) return undefined;
+    return this.required.shift() ?? (spentMs <= limitMs ? this.optional.shift() : undefined);
+  }
+
+  /** The sample may have filled the store. If that takes no new keys, or rejected some even without faults, only keys that worked count. */
+  private async unexcused(stuck: readonly Target[]): Promise<readonly Target[]> {
+    const { worked } = this.run.activity.keys;
+    const left = stuck.filter(({ attempts }) => attempts.latest().every(each => !each.isOverQuota));
+    if (left.length < stuck.length) this.optional = [];
+    if (!(await this.rejectsNewKeys()) && !(await this.stillRejectsSome())) return left;
+    this.required = this.required.filter(key => worked.has(key));
+    this.optional = this.optional.filter(key => worked.has(key));
+    return left.filter(({ key }) => worked.has(key));
+  }
+
+  private async rejectsNewKeys(): Promise<boolean> {
+    const { fresh } = this.options;
+    this.timeouts = 0;
+    for (let count = 0; count < leastSample; count++) {
+      const key = count % 2 === 0 ? fresh() : spreadKey(sampleSize + fresh());
+      if ((await this.write(this.target(key))) || this.timeouts > 0) return false;
+    }
+    return true;
+  }
+
+  private async stillRejectsSome(): Promise<boolean> {
+    for (const key of this.run.activity.keys.neverWorked) if (!(await this.write(this.target(key)))) return true;
+    return false;
+  }
+
+  private target(key: Key): Target {
+    return { key, attempts: new Attempts(this.options) };
+  }
+
+  /** The node that accepts it is asked first from then on. */
+  private async write({ key, attempts }: Target): Promise<boolean> {
+    const { probe, fresh } = this.options;
+    const task: Task = async client => ((await probe.writeKey?.(client, fresh(), key)) ? 'ok' : 'failed');
+    for (const node of this.nodes) {
+      if (!(await attempts.make(node, task))) continue;
+      this.nodes = [node, ...this.nodes.filter(other => other !== node)];
+      this.accepted++;
+      return true;
+    }
+    return false;
+  }
+}
+
+/** Every beginning of it has used keys, consecutive new ones for a modulus, and distant new ones for ranges. */
+function sampleOf(used: readonly Key[], fresh: () => number): readonly Key[] {
+  let serial = fresh();
+  const even = [...new Set(Array.from({ length: sampleSize / 2 }, (_, at) => used[spread(at, used.length)]))];
+  return Array.from({ length: sampleSize }, (_, at) => {
+    if (at % 8 === 2) return fresh();
+    return (at % 2 === 1 ? even.shift() : undefined) ?? spreadKey(serial++);
+  });
+}
+
+/** It stays out of the scans of later runs. */
+function spreadKey(serial: number): number {
+  const key = spread(serial, unusedNumber);
+  return String(key).startsWith(String(firstGroupKeys.scan).slice(0, 3)) ? key - 1_000_000 : key;
+}
+
+/** Multiples of the golden ratio: any run of serials divides the size evenly. */
+function spread(serial: number, size: number): number {
+  return Math.floor((((serial * (Math.sqrt(5) - 1)) / 2) % 1) * size);
+}

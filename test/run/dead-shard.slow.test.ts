@@ -1,0 +1,122 @@
+/** A store in which only some keys stop working never passes, and one that merely limits its keys does. */
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { accessesOf } from '../../src/history/access.ts';
+import type { Completion, Invocation } from '../../src/history/event.ts';
+import { runStore } from '../broken-stores/run-store.ts';
+import { except, healthy, type Request, unavailable, wrongNode } from '../broken-stores/stores.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+const shardings = {
+  hash: (key, count) => createHash('sha1').update(String(key)).digest().readUInt32BE() % count,
+  modulus: (key, count) => key % count,
+  range: (key, count) => Math.floor((key / 1e9) * count) % count,
+  'narrow range': (key, count) => Math.min(count - 1, Math.floor(key / 2)),
+  'text range': (key, count) => Math.floor(((Number(String(key).padEnd(3, '0').slice(0, 3)) - 100) / 900) * count),
+};
+const symptoms = { rejecting: unavailable, silent: null };
+const stopped = { exit: 1, violations: ['writes-unavailable'] };
+const brief = { workload: 'rw-kv', rate: 50 };
+
+function keysOf({ f, key, value }: Invocation): readonly unknown[] {
+  if (f === 'transfer') return (value as number[]).slice(0, 2);
+  return f === 'txn' ? accessesOf({ value }).map(access => access[1]) : [key ?? value];
+}
+
+/** From the fault on, writes to these keys get this response. */
+const failing = (isHit: (key, request: Request) => boolean, response: Completion | null = unavailable) =>
+  except(request =>
+    request.hit && request.writes && keysOf(request.invocation).some(key => isHit(key, request)) ? response : undefined,
+  );
+
+const seeds = Array.from({ length: fuzzRuns(20, 1) }, (_, at) => at + 1);
+const cases = Object.keys(shardings).flatMap(by =>
+  [4, 64].flatMap(count => Object.keys(symptoms).map(symptom => [by, count, symptom] as const)),
+);
+
+test.each(cases)('by %s, one of %i shards is %s: it fails unless it recovers in time', async (by, count, symptom) => {
+  for (const seed of seeds) {
+    // The middle of the narrow ranges holds no key of so short a run.
+    const dead = by === 'narrow range' ? [0, 1, count - 1][seed % 3] : (seed * 23) % count;
+    const isDead = key => shardings[by](key, count) === dead;
+    const options = { ...brief, seed: String(seed) };
+    const run = await runStore(failing(isDead, symptoms[symptom]), options);
+    expect(run, `seed ${seed}`).toMatchObject(stopped);
+    const named = /other keys? worked.*such as (.*)\)/.exec(run.liveness.summary)?.[1].split(/, | and /);
+    expect(named?.map(Number).every(isDead), run.liveness.summary).toBe(true);
+
+    let since = Infinity;
+    const isStillDead = (key, { phase, nowMs }) => {
+      if (phase === 'liveness') since = Math.min(since, nowMs);
+      return isDead(key) && nowMs - since < 890;
+    };
+    expect((await runStore(failing(isStillDead, symptoms[symptom]), options)).verdict, `seed ${seed}`).toBe('pass');
+  }
+});
+
+test.each([
+  ...['lin-kv', 'write-once', 'recreate', 'conflicts', 'lww-map', 'list-append'],
+  ...['range-txn', 'bank', 'or-set', 'watch', 'sharded-set'],
+])('%s finds one of 64 shards', async workload => {
+  const store = failing((key, { phase }) => phase === 'liveness' && shardings.hash(key, 64) === 5);
+  expect(await runStore(store, { ...brief, workload })).toMatchObject(stopped);
+});
+
+test('a single key is found if its last write failed', async () => {
+  const used = new Set();
+  const store = failing(key => [...used.add(key)][20] === key);
+  expect(await runStore(store, { workload: 'write-once', rate: 200 })).toMatchObject(stopped);
+});
+
+test('a shard that is late hides no dead one, and many dead keys cost one allowance', async () => {
+  let since = Infinity;
+  const store = failing((key, { phase, nowMs }) => {
+    if (phase === 'liveness' && key > 1e6) since = Math.min(since, nowMs);
+    return key > 1e6 && (key % 64 === 1 || (key % 2 === 0 && nowMs - since < 25_000));
+  }, null);
+  const run = await runStore(store, { ...brief, convergeWithin: '10s', isExploratory: true });
+  expect(run).toMatchObject(stopped);
+  expect(run.facts.recovery.find(({ name }) => name === 'keys').waitedMs).toBeLessThan(60_000);
+});
+
+const holding = (most: number, response: Completion) => {
+  const keys = new Set();
+  return except(({ writes, invocation: { key } }) => {
+    if (writes && keys.size < most) keys.add(key);
+    return writes && !keys.has(key) ? response : undefined;
+  });
+};
+
+const limited = {
+  'has a quota': () => holding(100, { type: 'fail', errorCode: 'quota-exceeded' }),
+  'is full without saying so': () => holding(100, unavailable),
+  'never took some keys': () =>
+    except(({ writes, invocation: { key } }) => (writes && key < 1e9 && key % 5 === 2 ? unavailable : undefined)),
+  'serves each key on one node': () =>
+    except(({ node, invocation: { key } }) => (node === `n${(key % 3) + 1}` ? undefined : wrongNode)),
+  'limits its rate': () => {
+    let lastMs = 0;
+    return except(({ phase, writes, nowMs }) => {
+      if (phase !== 'liveness' || !writes) return undefined;
+      if (nowMs - lastMs < 100) return unavailable;
+      lastMs = nowMs;
+      return undefined;
+    });
+  },
+};
+
+test.each(Object.keys(limited))('a store that %s passes', async name => {
+  expect((await runStore(limited[name](), { ...brief, convergeWithin: '10s' })).verdict).toBe('pass');
+});
+
+test('the quorum proof reads the earlier data before the sample is written', async () => {
+  const options = { workload: 'rw-kv', rate: 600, quorum: 'required' };
+  const repaired = new Set();
+  const lacking = except(({ phase, paused, writes, invocation: { key } }) => {
+    if (phase !== 'liveness') return undefined;
+    if (writes) repaired.add(key);
+    return paused.includes('n2') && !repaired.has(key) ? { type: 'ok', value: null } : undefined;
+  });
+  expect((await runStore(lacking, options)).violations).toEqual(['replica-not-recovered']);
+  expect((await runStore(healthy, options)).verdict).toBe('pass');
+});
