@@ -24,7 +24,8 @@ export function outageSize(history: History, id: Violation, found: readonly Foun
   if (!noRecovery.includes(id)) return undefined;
   if (id === 'replica-not-recovered') return 'replicas';
   const probe = history.liveness?.probe.status === 'probed' ? history.liveness.probe : null;
-  if (id === 'writes-unavailable') return probe?.writes.some(({ result }) => result === 'ok') ? 'keys' : 'cluster';
+  if (id === 'writes-unavailable')
+    return probe?.keys || probe?.writes.some(({ result }) => result === 'ok') ? 'keys' : 'cluster';
   const unanswered = found
     .filter(({ violation }) => violation === 'no-answer')
     .flatMap(({ operations }) => operations.map(each => history.operations.get(each.id)));

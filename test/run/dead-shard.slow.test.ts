@@ -42,6 +42,7 @@ test.each(cases)('by %s, one of %i shards is %s: it fails unless it recovers in 
     const options = { ...brief, seed: String(seed) };
     const run = await runStore(failing(isDead, symptoms[symptom]), options);
     expect(run, `seed ${seed}`).toMatchObject(stopped);
+    expect(run.judgement.diagnosis.findings[0].affects).toBe('keys');
     const named = /other keys? worked.*such as (.*)\)/.exec(run.liveness.summary)?.[1].split(/, | and /);
     expect(named?.map(Number).every(isDead), run.liveness.summary).toBe(true);
 
