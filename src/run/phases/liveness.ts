@@ -124,9 +124,11 @@ function forRecord(
 }
 
 function hasFailed(proof: Proof | undefined): boolean {
-  return [...(proof?.results.values() ?? [])].some(
-    each => 'error' in each || checkQuorum(each.quorum).status === 'broken',
-  );
+  return [...(proof?.results.values() ?? [])].some(each => 'error' in each || isBroken(each.quorum));
+}
+
+function isBroken(quorum: QuorumRecord): boolean {
+  return checkQuorum(quorum).status === 'broken' || checkCuts(quorum)?.attempts !== undefined;
 }
 
 /** Each turn costs an election, so an audit leaves them to its long episodes of elections. */
@@ -207,7 +209,7 @@ async function proverOf(run: StartedRun, { record, probing }: ProbedStore, recov
       const options = { ...run, probing, earlier, leaders, shown, shapes, showsEachReplica: showsEachReplica(run) };
       const checked = await recovery.until('quorum', async () => {
         const proof = await proveQuorum(options);
-        return { proof, isMet: checkQuorum(proof).status !== 'broken' && !checkCuts(proof)?.attempts };
+        return { proof, isMet: !isBroken(proof) };
       });
       return checked.proof;
     },
