@@ -12,7 +12,7 @@ import type { QuorumRecord, QuorumTurn } from '../history/liveness.ts';
 export interface QuorumResult {
   readonly status: 'proven' | 'untested' | 'unclear' | 'broken';
   readonly summary: string;
-  readonly evidence?: QuorumTurn;
+  readonly evidence?: Pick<QuorumTurn, 'attempts'>;
 }
 
 const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
@@ -22,7 +22,12 @@ const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
   lost: 'earlier data was missing or had changed',
 };
 
-export function checkQuorum({ basis, turns, skipped, unread }: QuorumRecord): QuorumResult {
+export function checkQuorum({ basis, turns, skipped, unread, unrecovered }: QuorumRecord): QuorumResult {
+  if (unrecovered) {
+    const nodes = enumerate(unrecovered.map(({ node }) => node));
+    const summary = `${nodes} did not work again after pausing ${minoritiesIn(turns)}`;
+    return { status: 'broken', summary, evidence: { attempts: unrecovered } };
+  }
   if (turns.length === 0)
     return { status: 'untested', summary: `quorums were not tested: ${skipped ?? 'no turn ran'}` };
   const failed = turns.filter(({ result }) => result !== 'ok');
@@ -42,8 +47,7 @@ export function checkQuorum({ basis, turns, skipped, unread }: QuorumRecord): Qu
     };
   }
   if (failed[0]) return { status: 'untested', summary: `${describe(failed[0])}, which only quorum: required forbids` };
-  const minorities = enumerate(turns.map(({ paused }) => paused.join('+')));
-  const summary = `it also worked with ${minorities} paused in turn`;
+  const summary = `it also worked with ${minoritiesIn(turns)} paused in turn`;
   if (unread === undefined) return { status: 'proven', summary };
   return { status: basis === 'required' ? 'untested' : 'proven', summary: `${summary}, but no earlier data was read` };
 }
@@ -56,6 +60,10 @@ function uselessNodes(turns: readonly QuorumTurn[]): readonly NodeName[] {
   return [...new Set(writing.flatMap(({ paused }) => paused))].filter(
     node => isNeededIn(turns, node) && !isNeededIn(writing, node),
   );
+}
+
+function minoritiesIn(turns: readonly QuorumTurn[]): string {
+  return enumerate(turns.map(({ paused }) => paused.join('+')));
 }
 
 function describe({ paused, result }: QuorumTurn): string {

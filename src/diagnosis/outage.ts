@@ -22,8 +22,12 @@ type Found = { readonly violation: Violation; readonly operations: readonly { re
 /** Undefined for other violations. `found` are all cases of the history. */
 export function outageSize(history: History, id: Violation, found: readonly Found[]): OutageSize | undefined {
   if (!noRecovery.includes(id)) return undefined;
-  if (id === 'replica-not-recovered') return 'replicas';
   const probe = history.liveness?.probe.status === 'probed' ? history.liveness.probe : null;
+  if (id === 'replica-not-recovered') {
+    const { unrecovered, cuts = [] } = probe?.quorum ?? {};
+    const down = unrecovered ?? cuts.flatMap(cut => cut.unrecovered ?? []);
+    return history.header.nodes.every(node => down.some(attempt => attempt.node === node)) ? 'cluster' : 'replicas';
+  }
   if (id === 'writes-unavailable')
     return probe?.keys || probe?.writes.some(({ result }) => result === 'ok') ? 'keys' : 'cluster';
   const unanswered = found

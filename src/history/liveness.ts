@@ -125,6 +125,8 @@ export interface QuorumRecord {
   readonly turns: readonly QuorumTurn[];
   /** For display: why there are no turns. */
   readonly skipped?: string;
+  /** The attempts that kept failing after the last paused node had resumed. */
+  readonly unrecovered?: readonly ProbeAttempt[];
   readonly cuts?: readonly CutTurn[];
   /** Set if the proof has read no earlier data. For display: the reason. */
   readonly unread?: string;

@@ -7,6 +7,7 @@ import type { Nanos, NodeName } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
 import { countOf, enumerate } from '../base/text.ts';
 import { nanosPerMs } from '../base/time.ts';
+import type { ScheduledFault } from '../fault/fault.ts';
 import { namesOf } from '../fault/family.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
 import { crashAimOf } from '../fault/kinds/crash-state.ts';
@@ -17,14 +18,21 @@ import type { RunOptions } from './run-options.ts';
 
 type Options = Pick<RunOptions, 'plan' | 'faults' | 'clock'>;
 
-/** The quorum proof pauses nodes too, but records no fault. */
+interface Window {
+  readonly fault: FaultNames;
+  readonly from: Nanos;
+  readonly until: Nanos;
+}
+
+/** The quorum proof pauses nodes and cuts links too, but records no fault. */
 const pause: FaultNames = { kind: 'pause', family: 'pause' };
+const partition: FaultNames = { kind: 'partition', family: 'partition' };
 
 export class DeclaredExits {
   private readonly restarted: NodeName[] = [];
   private readonly options: Options;
-  /** By the id of a planned fault. */
-  private readonly windows = new Map<number, { readonly from: Nanos; until: Nanos }>();
+  /** By the id of a fault. */
+  private readonly windows = new Map<number | 'cut', Window>();
 
   constructor(options: Options) {
     this.options = options;
@@ -44,14 +52,21 @@ export class DeclaredExits {
   see(event: HistoryEvent): void {
     if (event.type !== 'fault') return;
     if (event.fault.followsExit && event.phase === 'begin') this.restarted.push(...event.fault.targets);
-    const { from = event.time } = this.windows.get(event.fault.id) ?? {};
-    this.windows.set(event.fault.id, { from, until: event.phase === 'begin' ? Infinity : 2 * event.time - from });
+    const { id, kind, followsExit } = event.fault;
+    const { schedule } = this.options.plan;
+    // A round that is repeated on each node has ids of its own.
+    const planned = schedule.find(each => each.id === id) ?? schedule.find(each => each.kind === kind);
+    if (planned && !followsExit) this.note(id, this.namesOf(planned), event.phase);
+  }
+
+  seeCut(phase: 'begin' | 'end'): void {
+    this.note('cut', partition, phase);
   }
 
   allow({ code, isStarting, sincePauseMs }: OrderlyExit): boolean {
     const { plan, clock } = this.options;
     const since = clock.now() - plan.convergenceDeadlineMs * nanosPerMs;
-    const recent = this.faults(id => (this.windows.get(id)?.until ?? -Infinity) >= since);
+    const recent = [...this.windows.values()].filter(({ until }) => until >= since).map(({ fault }) => fault);
     if (sincePauseMs <= plan.convergenceDeadlineMs) recent.push(pause);
     return this.claims({ isStarting }).some(
       ({ codes, under }) => (codes?.includes(code) ?? true) && recent.some(fault => !under || isUnder(under, fault)),
@@ -61,20 +76,22 @@ export class DeclaredExits {
   /** Adds how to declare an exit that may have been on purpose. */
   withHint(crash: Crash): Crash {
     const { quorum = 'off' } = this.options.plan;
-    const faults = [...this.faults(() => true), ...(quorum === 'off' ? [] : [pause])];
+    const planned = this.options.plan.schedule.map(fault => this.namesOf(fault));
+    const faults = [...planned, ...(quorum === 'off' ? [] : [pause]), ...(this.windows.has('cut') ? [partition] : [])];
     if (crash.orderlyCode === undefined || faults.length === 0) return crash;
     const under = [...new Set(faults.map(({ family }) => family))].join(', ');
     const hint = `A node may exit on purpose during a fault and shortly after it, if you declare that with claims: {exits: [{codes: ${crash.orderlyCode}, under: [${under}]}]}`;
     return { ...crash, sentence: `${crash.sentence}\n${hint}` };
   }
 
-  private faults(isWanted: (id: number) => boolean): FaultNames[] {
-    const { plan, faults } = this.options;
-    return plan.schedule
-      .filter(({ id }) => isWanted(id))
-      .map(({ kind, parameters }) =>
-        orElse(() => namesOf(faultKind(kind, faults), parameters), { kind, family: 'custom' }),
-      );
+  private note(id: number | 'cut', fault: FaultNames, phase: 'begin' | 'end'): void {
+    const now = this.options.clock.now();
+    const from = phase === 'begin' ? now : (this.windows.get(id)?.from ?? now);
+    this.windows.set(id, { fault, from, until: phase === 'begin' ? Infinity : 2 * now - from });
+  }
+
+  private namesOf({ kind, parameters }: ScheduledFault): FaultNames {
+    return orElse(() => namesOf(faultKind(kind, this.options.faults), parameters), { kind, family: 'custom' });
   }
 
   /** An exception for recovery allows any orderly exit. A node that refuses to start is what it describes, so that one stays down. */

@@ -114,6 +114,68 @@ test('keys that stay stuck under a partial partition are a stall, although other
   ]);
 });
 
+test('keys that stay stuck during a cut cross a threshold on outage', async () => {
+  const store = electing({ ...usual, defect: 'stuck-keys' });
+  expect((await runStore(store, { ...options, convergeWithin: '3s', thresholds: ['outage < 1s'] })).verdict).toBe(
+    'limit',
+  );
+});
+
+test('a store that limits its rate has no stall', async () => {
+  const written = new Map<number, number>();
+  const store = failingIf(({ writes, nowMs }) => {
+    const second = Math.floor(nowMs / 1_000);
+    return writes && written.set(second, (written.get(second) ?? 0) + 1).get(second)! > 15;
+  });
+  const request = { ...options, rate: 10, timeLimit: '3s', convergeWithin: '3s', quorum: 'required' } as const;
+  const { verdict, liveness } = await runStore(store, request);
+  expect([verdict, 'stall' in liveness!.stats]).toEqual(['pass', false]);
+});
+
+test('a store that stops for good during the proof fails, whenever the budget ends', async () => {
+  const cases = fc.record({
+    workload: fc.constantFrom('rw-kv', 'g-set', 'write-once', 'pn-counter'),
+    trigger: fc.constantFrom('paused', 'cut'),
+    victim: fc.constantFrom('n1', 'all'),
+    response: fc.constantFrom(null, unavailable),
+    endsBudget: fc.boolean(),
+  });
+  const property = fc.asyncProperty(cases, async ({ workload, trigger, victim, response, endsBudget }) => {
+    const budget = new AbortController();
+    let isDead = false;
+    const store = except(request => {
+      const isHit = request.phase === 'liveness' && request[trigger].length > 0;
+      if (isDead && !isHit && endsBudget) budget.abort();
+      isDead ||= isHit;
+      return isDead && (victim === 'all' || request.node === victim) ? response : undefined;
+    });
+    const running = { wrapUp: budget.signal, spentCuts: new Set<CutShape>() };
+    const run = await runStore(store, { workload, rate: 40, quorum: 'auto', isElections: true, running });
+    expect([run.verdict, run.judgement.diagnosis.findings.map(({ affects }) => affects)]).toEqual([
+      'fail',
+      [victim === 'all' ? 'cluster' : 'replicas'],
+    ]);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(64, 20) });
+});
+
+test('an exit that is declared for partitions is allowed during a cut of the proof', async () => {
+  let policy;
+  const allowed = new Set<boolean>();
+  const store = except(({ cut }) => {
+    if (cut.length > 0 && allowed.size === 0)
+      allowed.add(policy.allows({ node: 'n1', code: 0, sincePauseMs: Infinity }));
+    return undefined;
+  });
+  await runStore(store, {
+    ...options,
+    quorum: 'required',
+    claims: { except: [], exits: [{ codes: [0], under: ['partition'] }] },
+    onCluster: cluster => Object.assign(cluster.processes, { survive: (_, given) => void (policy = given) }),
+  });
+  expect([...allowed]).toEqual([true]);
+});
+
 const loses = ({ cut, paused }: Request, node: string): boolean =>
   paused.includes(node) || cut.some(({ from, to }) => from === node || to === node);
 const failingIf = (isDown: (request: Request) => boolean): Store =>

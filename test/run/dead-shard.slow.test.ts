@@ -93,6 +93,7 @@ const limited = {
   'is full without saying so': () => holding(100, unavailable),
   'never took some keys': () =>
     except(({ writes, invocation: { key } }) => (writes && key < 1e9 && key % 5 === 2 ? unavailable : undefined)),
+  'has only 65,536 keys': () => except(({ invocation: { key } }) => (key >= 65_536 ? unavailable : undefined)),
   'serves each key on one node': () =>
     except(({ node, invocation: { key } }) => (node === `n${(key % 3) + 1}` ? undefined : wrongNode)),
   'limits its rate': () => {

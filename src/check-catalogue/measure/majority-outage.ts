@@ -24,7 +24,9 @@ export function majorityOutage(history: History): Nanos {
   const faults = history.faults
     .filter(({ fault }) => fault.tookEffect !== false)
     .map(window => ({ ...window, endTime: window.fault.damaged ? Infinity : window.endTime }));
-  let longest = Math.max(0, ...(history.liveness?.probe.quorum?.cuts ?? []).map(({ outage }) => outage));
+  const cuts = history.liveness?.probe.quorum?.cuts ?? [];
+  // Writes that keep failing during a cut are an outage of their keys, although others succeed.
+  let longest = Math.max(0, ...cuts.map(({ result, outage, elapsed }) => (result === 'unsteady' ? elapsed : outage)));
   for (const [at, from] of starts.entries()) {
     const to = Math.min(ends[at] ?? until, until);
     if (to - from <= longest) continue;

@@ -50,7 +50,7 @@ function decodeKeys(keys: Members): NonNullable<LivenessRecord['keys']> {
 }
 
 function decodeQuorum(quorum: Members): QuorumRecord {
-  quorum.only(['basis', 'turns', 'skipped', 'cuts', 'unread']);
+  quorum.only(['basis', 'turns', 'skipped', 'unrecovered', 'cuts', 'unread']);
   const turns = objectsIn(quorum, 'turns').map(turn => {
     turn.only(['paused', 'needed', 'result', 'attempts']);
     return {
@@ -64,6 +64,7 @@ function decodeQuorum(quorum: Members): QuorumRecord {
     basis: quorum.oneOf('basis', quorumBases),
     turns,
     ...('skipped' in quorum.raw && { skipped: quorum.string('skipped') }),
+    ...('unrecovered' in quorum.raw && { unrecovered: decodeAttempts(quorum, 'unrecovered') }),
     ...('cuts' in quorum.raw && { cuts: objectsIn(quorum, 'cuts').map(decodeCut) }),
     ...('unread' in quorum.raw && { unread: quorum.string('unread') }),
   };

@@ -14,24 +14,19 @@ import { hasCue } from '../../fault/cue.ts';
 import { LinkTable } from '../../fault/link-table.ts';
 import { networkFault } from '../../fault/network-fault.ts';
 import type { ProbeOptions } from '../../generator/run-probe.ts';
-import {
-  type CutShape,
-  cutShapes,
-  type CutTurn,
-  type ProbeAttempt,
-  type QuorumRecord,
-} from '../../history/liveness.ts';
+import { type CutShape, cutShapes, type CutTurn, type QuorumRecord } from '../../history/liveness.ts';
 import type { Cluster, Link } from '../../runtime/cluster.ts';
 import { linkName } from '../../runtime/link/link-state.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { Ledger } from '../nemesis/ledger.ts';
 import type { StartedRun } from '../phases/phase.ts';
 import { allowanceMs } from '../recovery/allowances.ts';
-import { awaitRetransmissions } from '../recovery/grace.ts';
 import { keepWriting, outageBoundMs, type Progress } from './progress.ts';
-import { askLeaders, awaitRejoin, minoritySize, type TurnOptions } from './turns.ts';
+import { askLeaders, minoritySize, type TurnOptions, unmetAfterTurn } from './turns.ts';
 
-export interface CutOptions extends TurnOptions, Pick<StartedRun, 'random' | 'directory' | 'wrapUp' | 'spentCuts'> {
+export interface CutOptions
+  extends TurnOptions,
+    Pick<StartedRun, 'random' | 'directory' | 'exits' | 'wrapUp' | 'spentCuts'> {
   readonly shapes: readonly CutShape[];
 }
 
@@ -76,6 +71,7 @@ export async function cutLinks(
   const { plan, open, shapes, spentCuts, wrapUp } = options;
   const boundMs = outageBoundMs(plan);
   const turns: CutTurn[] = [];
+  let isThrottled = false;
   for (const shape of shapes.filter(each => hasShape(open.cluster, each))) {
     const canFail = basis === 'required' && shape === 'isolated';
     const deadlineMs = Math.max(boundMs ?? 0, allowanceMs(plan, canFail ? 'rejected-write' : 'second-look'));
@@ -88,13 +84,17 @@ export async function cutLinks(
       const cut = await chooseCut(options, { nodes, shape, start });
       const writers = options.probing.nodes.filter(node => !cut.outside.includes(node));
       const probing: ProbeOptions = { ...options.probing, nodes: writers, settled: undefined, signal };
-      const progress = await whileCut(options, cut, () => keepWriting(probing, { deadlineMs, holdMs }));
-      const unrecovered = await unmetAfterCut(options, cut.outside);
+      const progress = await whileCut(options, cut, () => keepWriting(probing, { deadlineMs, holdMs, isThrottled }));
+      const unrecovered = await unmetAfterTurn(options, options.probing.nodes);
+      if (unrecovered.length > 0) return [...turns, { ...cut, ...progress, unrecovered }];
+      // The control: a store that limits its rate is no steadier without a cut.
+      if (progress.result === 'unsteady') isThrottled = (await keepWriting(probing, { deadlineMs })).result !== 'ok';
       if (signal.aborted) return turns;
-      turns.push({ ...cut, ...progress, ...(unrecovered.length > 0 && { unrecovered }) });
-      if (progress.result === 'ok' && unrecovered.length === 0) continue;
+      const result = progress.result === 'unsteady' && isThrottled ? 'ok' : progress.result;
+      turns.push({ ...cut, ...progress, result });
+      if (result === 'ok') continue;
       // A failure must show again when its plan is shrunk.
-      if (!canFail && unrecovered.length === 0) spentCuts?.add(shape);
+      if (!canFail) spentCuts?.add(shape);
       return turns;
     }
     if (shape === 'deaf' || shape === 'partial') spentCuts?.add(shape);
@@ -147,7 +147,7 @@ function linksBetween(outside: readonly NodeName[], all: readonly NodeName[]): r
 }
 
 async function whileCut(
-  { open: { cluster }, clock, plan, directory }: CutOptions,
+  { open: { cluster }, clock, plan, directory, exits }: CutOptions,
   { shape, outside, links }: Cut,
   task: () => Promise<Progress>,
 ): Promise<Progress & Pick<CutTurn, 'tookEffect'>> {
@@ -164,6 +164,7 @@ async function whileCut(
   const line = { ...fault, id: Math.max(0, ...plan.schedule.map(({ id }) => id)) + 1, kind: 'partition' };
   using ledger = new Ledger(directory.ledger);
   ledger.write({ ...line, phase: 'begin' });
+  exits.seeCut('begin');
   try {
     await withDeadline(limit, () => fault.begin());
     const progress = await task();
@@ -171,12 +172,6 @@ async function whileCut(
   } finally {
     await withDeadline(limit, () => fault.end());
     ledger.write({ ...line, phase: 'end' });
+    exits.seeCut('end');
   }
-}
-
-/** Returns the attempts that still fail when the store has had as long as after the faults. TCP's back-off does not count. */
-async function unmetAfterCut(options: CutOptions, outside: readonly NodeName[]): Promise<readonly ProbeAttempt[]> {
-  if ((await awaitRejoin(options, outside, 'second-look')).length === 0) return [];
-  await awaitRetransmissions(options);
-  return await awaitRejoin(options, outside, 'silent-node');
 }

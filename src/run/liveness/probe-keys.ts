@@ -12,6 +12,7 @@ import { unusedNumber } from '../../generator/trial.ts';
 import type { LivenessRecord } from '../../history/liveness.ts';
 import type { StartedRun } from '../phases/phase.ts';
 import type { Recovery } from '../recovery/recovery.ts';
+import { passedOn } from '../rehearsal/passed.ts';
 import { hasPassed } from '../rehearsal/unfounded.ts';
 import type { ProbedStore } from './probe-store.ts';
 
@@ -132,7 +133,8 @@ class KeyWriter {
     const { worked } = this.run.activity.keys;
     const left = stuck.filter(({ attempts }) => attempts.latest().every(each => !each.isOverQuota));
     if (left.length < stuck.length) this.optional = [];
-    if (!(await this.rejectsNewKeys()) && !(await this.stillRejectsSome())) return left;
+    const isLimited = passedOn(this.run).rejectsFarKeys || (await this.rejectsNewKeys());
+    if (!isLimited && !(await this.stillRejectsSome())) return left;
     this.required = this.required.filter(key => worked.has(key));
     this.optional = this.optional.filter(key => worked.has(key));
     return left.filter(({ key }) => worked.has(key));

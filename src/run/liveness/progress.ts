@@ -14,6 +14,14 @@ const pauseMs = 20;
 /** A write that hangs is joined by so many others within its timeout, so that the end of an outage is seen sooner. */
 const mostWriters = 6;
 
+interface Demand {
+  readonly deadlineMs: number;
+  /** How long the writes go on at least. */
+  readonly holdMs?: number;
+  /** Whether the store rejects some writes in any case, so that one is enough. */
+  readonly isThrottled?: boolean;
+}
+
 interface Offer {
   readonly writes: readonly ProbeAttempt[];
   /** When the first write was accepted, or else the last one given up. */
@@ -24,7 +32,7 @@ interface Offer {
 /** The result means nothing after the abort. */
 export async function keepWriting(
   options: ProbeOptions,
-  { deadlineMs, holdMs }: Readonly<Record<'deadlineMs' | 'holdMs', number>>,
+  { deadlineMs, holdMs = 0, isThrottled = false }: Demand,
 ): Promise<Progress> {
   const { clock, signal } = options;
   const start = clock.now();
@@ -37,8 +45,10 @@ export async function keepWriting(
     const times = { outage, elapsed: Math.round(clock.now() - start) };
     if (!accepted) return { result: 'no-write', ...times, attempts: writes };
     streak = writes.some(each => each.result === 'ok' && each.count === 1) ? streak + 1 : 0;
-    if (streak >= steadyWrites && times.elapsed >= holdMs * nanosPerMs) return { result: 'ok', ...times, attempts: [] };
-    if (streak === 0 && since - start >= deadlineMs * nanosPerMs) return { result: 'unsteady', ...times, attempts: [] };
+    const isSteady = isThrottled || streak >= steadyWrites;
+    if (isSteady && times.elapsed >= holdMs * nanosPerMs) return { result: 'ok', ...times, attempts: [] };
+    if (streak === 0 && !isThrottled && since - start >= deadlineMs * nanosPerMs)
+      return { result: 'unsteady', ...times, attempts: [] };
     // Another node of the majority may be without a leader, and would delay every write.
     nodes = [accepted.node, ...nodes.filter(node => node !== accepted.node)];
     await sleep(clock, pauseMs, signal).catch(() => undefined);

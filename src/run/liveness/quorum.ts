@@ -11,18 +11,18 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { withDeadline } from '../../base/time.ts';
+import { checkQuorum } from '../../checker/quorum.ts';
 import { awaitStatus, forEachNode } from '../../fault/node-state.ts';
 import { isSatisfied, type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import type { CutTurn, QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import { damagedIn } from '../damaged.ts';
 import { endDeadlineMs } from '../nemesis/heal.ts';
-import { awaitSettled } from '../phases/settle.ts';
 import { allowanceMs } from '../recovery/allowances.ts';
 import type { Stage } from '../stage.ts';
 import { type CutOptions, cutLinks, isAskedFor } from './cuts.ts';
 import { type Earlier, findChanged, type Outcome } from './read-earlier.ts';
-import { askLeaders, awaitRejoin, minoritySize } from './turns.ts';
+import { askLeaders, awaitRejoin, minoritySize, unmetAfterTurn } from './turns.ts';
 
 export interface QuorumOptions extends CutOptions {
   /** That of each workload of the mix. */
@@ -54,27 +54,29 @@ const fragile = new WeakSet<Cluster>();
 
 export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> {
   const { plan, open, leaders } = options;
-  const basis = plan.quorum === 'required' ? 'required' : leaders.hasFailedOver ? 'failover' : 'none';
+  const basis: QuorumRecord['basis'] =
+    plan.quorum === 'required' ? 'required' : leaders.hasFailedOver ? 'failover' : 'none';
   const obstacle = obstacleTo(options);
   if (obstacle !== null) return { basis, turns: [], skipped: obstacle, unread: obstacle };
   const skipped = whyNoPauses(options);
   const turns = skipped === null ? await pauseMinorities(options, basis) : [];
+  const paused = { basis, turns, ...(skipped !== null && { skipped }) };
+  // Whatever the store need not survive, it must work again afterwards.
+  const mustReturn = turns.length > 0 && checkQuorum(paused).status !== 'broken';
+  const unrecovered = mustReturn ? await unmetAfterTurn(options, options.probing.nodes) : [];
+  if (unrecovered.length > 0) return { ...paused, unrecovered };
   const cuts: CutTurn[] = [];
-  for (const nodes of needsCuts(options, { basis, turns }) ? quorumGroups(open.cluster) : []) {
-    // A stall must not be blamed on the links if a node of the majority is still missing, unless the store was asked to survive.
-    const isWhole = (await awaitRejoin(options, nodes, 'second-look')).length === 0;
-    if (isWhole || isAskedFor(plan)) cuts.push(...(await cutLinks(options, nodes, basis)));
-  }
+  for (const nodes of needsCuts(options, paused) ? quorumGroups(open.cluster) : [])
+    cuts.push(...(await cutLinks(options, nodes, basis)));
   const unread = options.earlier.every(({ checks }) => checks.length === 0) && { unread: unreadable };
-  return { basis, turns, ...(skipped !== null && { skipped }), ...(cuts.length > 0 && { cuts }), ...unread };
+  return { ...paused, ...(cuts.length > 0 && { cuts }), ...unread };
 }
 
 async function pauseMinorities(options: QuorumOptions, basis: QuorumRecord['basis']): Promise<readonly Turn[]> {
-  const { plan, open } = options;
+  const { open } = options;
   const turns: Turn[] = [];
   for (const nodes of quorumGroups(open.cluster)) turns.push(...(await proveGroup(options, nodes, basis)));
   if (turns.every(({ result }) => result !== 'ok')) fragile.add(open.cluster);
-  await awaitSettled(options, allowanceMs(plan, 'unsettled'));
   return turns;
 }
 
@@ -87,14 +89,14 @@ function needsCuts({ plan, leaders, shapes }: QuorumOptions, { basis, turns }: Q
   return turns.length > 0 && hasSurvived && leaders.latest === undefined;
 }
 
-/** The proof as one workload saw it. Only the workload that made the new writes gets the turns in which they failed. */
+/** The proof as one workload saw it. Only the workload that made the new writes gets the steps in which they failed. */
 export function partOfProof(proof: SharedProof, own: Earlier, writer: Earlier): QuorumRecord {
   const turns = proof.turns.flatMap(({ failures, ...turn }) => {
     if (failures) return [{ ...turn, ...(failures.get(own) ?? passed) }];
     return own === writer ? [turn] : [];
   });
-  const { cuts, ...shared } = proof;
-  return { ...shared, turns, ...(cuts && own === writer && { cuts }) };
+  const { cuts: _cuts, unrecovered: _unrecovered, ...shared } = proof;
+  return { ...(own === writer ? proof : shared), turns };
 }
 
 /** The groups that have a minority which can be paused. */

@@ -6,6 +6,7 @@ import { type ProbeAttempt, unmetChecks } from '../../history/liveness.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { awaitSettled } from '../phases/settle.ts';
 import { allowanceMs, type Symptom } from '../recovery/allowances.ts';
+import { awaitRetransmissions } from '../recovery/grace.ts';
 import type { Stage } from '../stage.ts';
 import type { Leaders } from './leaders.ts';
 
@@ -24,6 +25,16 @@ export async function askLeaders({ open, clock, signal }: Stage, nodes: readonly
   const ask = (node: NodeName) => withDeadline(limit, async stop => await open.role?.(node, stop)).catch(() => null);
   const roles = await Promise.all(nodes.map(ask));
   return nodes.filter((_, at) => roles[at]?.leads);
+}
+
+/** Returns the attempts that still fail when the store has had as long as after the faults. TCP's back-off does not count. */
+export async function unmetAfterTurn(
+  options: TurnOptions,
+  nodes: readonly NodeName[],
+): Promise<readonly ProbeAttempt[]> {
+  if ((await awaitRejoin(options, nodes, 'second-look')).length === 0) return [];
+  await awaitRetransmissions(options);
+  return await awaitRejoin(options, nodes, 'silent-node');
 }
 
 /** Waits until the store is formed and these nodes show a new write. Returns the attempts that still fail at the deadline. */

@@ -231,7 +231,7 @@ async function proveOnce(all: readonly (Prover | null)[]): Promise<Proof | undef
     const proof = await prover.prove(earlier, shown);
     const partOf = (each: Prover): QuorumRecord => partOfProof(proof, each.earlier, prover.earlier);
     const failed = provers.filter(each => partOf(each).turns.some(({ result }) => result !== 'ok'));
-    const owners = failed.length > 0 ? failed : [prover];
+    const owners = failed.length === 0 || proof.cuts || proof.unrecovered ? [...failed, prover] : failed;
     return { shown, results: new Map(owners.map(each => [each, { quorum: partOf(each) }])) };
   } catch (thrown) {
     const error = `the quorum proof could not be completed: ${messageOf(thrown)}`;

@@ -10,6 +10,8 @@ export interface Passed {
   readers: readonly NodeName[];
   /** The whole probe, at the end of a run. */
   probe: boolean;
+  /** Whether every node rejected the rehearsal's key, which is far beyond those of the workload. */
+  rejectsFarKeys?: boolean;
 }
 
 const byCluster = new WeakMap<Cluster, Map<string, Passed>>();

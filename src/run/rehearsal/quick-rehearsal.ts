@@ -65,6 +65,7 @@ export class QuickRehearsal implements AsyncDisposable {
     const { asker, nodes, signal } = stage;
     const tried = probe.isIsolated ? await tryProbe(stage, probe) : null;
     this.run.activity.evidence.rejection = tried?.rejection ?? null;
+    if (tried?.rejection?.step === 'write') passedOn(this.run).rejectsFarKeys = true;
     const read = rehearsalRead(stage, tried?.writes ?? []);
     const asked = read ?? plainRead(stage);
     if (asked === null || signal.aborted) return;
