@@ -221,3 +221,9 @@ test.each([
     expected,
   );
 });
+
+test.each([2, 3, 4, 5, 7])('a custom store of %i nodes is never audited with fewer', async nodes => {
+  const text = `system: {image: kv, nodes: ${nodes}, command: [kv, '{nodes:{peer},,}'], client: etcd}`;
+  const space = await spaceOf(parseRunFile(text, 'ordeal.yaml', { environment: {} }).request, { budgetMs: 600_000 });
+  expect(Math.min(...turnsWithin(space, { budgetMs: 600_000 }).flatMap(turn => turn.nodes ?? []))).toBe(nodes);
+});

@@ -111,7 +111,11 @@ async function clustersOf(subject: Subject, usual: PlannedRun, budgetMs = Infini
     !subject.request.described ||
     ('described' in system && listsNodes(system.described.pods) && budgetMs >= leastForGrowthMs);
   const most = canGrow && usualNodes.length > 1 ? 5 : usualNodes.length;
-  const counts = isFixed ? [] : [3, 1, 5].filter(count => count !== usual.plan.nodes.length && count <= most);
+  // A custom store may have a fixed ring or quorum, and would be blamed for the missing nodes.
+  const least = subject.request.described ? usualNodes.length : 1;
+  const counts = isFixed
+    ? []
+    : [3, 1, 5].filter(count => count !== usualNodes.length && count >= least && count <= most);
   const others = await Promise.all(
     counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)),
   );
