@@ -2,35 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { fieldsOf, missing, node, ordeal, reported } from './commands.ts';
 import { namesOf } from './names.mjs';
 import { programsOf, readJson, recorded, releases, releasesWith, repository, workspace } from './releases.ts';
-import { report } from './report.ts';
-
-function node(cwd: string, exit: number, ...words: string[]) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
-  expect(status, `in ${cwd}:\n${stderr}${stdout}`).toBe(exit);
-  return stdout;
-}
-
-const ordeal = (cwd: string, exit: number, line: string) =>
-  node(cwd, exit, join(repository, 'dist/ordeal.js'), ...line.split(' '));
-
-async function reported(cwd: string, exit: number, line: string) {
-  const { status, stdout, stderr } = await report(cwd, line.split(' '));
-  expect(status, `in ${cwd}:\n${stderr}${stdout}`).toBe(exit);
-  return stdout;
-}
-
-/** `.runs[].verdict: string` for every value that is not null. Results are told apart by their checkers. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value))
-    return [`${path}: array`, ...value.flatMap(each => fieldsOf(each, `${path}[${each?.checker ?? ''}]`))];
-  if (typeof value !== 'object') return [`${path}: ${typeof value}`];
-  return Object.entries(value ?? {}).flatMap(([key, each]) => fieldsOf(each, `${path}.${key}`));
-}
-
-const missing = (before: string[], now: string[] = []) => [...new Set(before)].filter(name => !now.includes(name));
 
 test('no command, flag, catalogue entry or schema key is gone', () => {
   const now: Record<string, string[]> = namesOf(repository);
@@ -60,33 +35,6 @@ test(
   },
   60_000 * releases.length,
 );
-
-/** Runs the failing plan of a release, and its regression plan if it has one. Returns the directory of the former's run. */
-function runPlans(cwd: string, release: string): string {
-  const line = 'run --plan runs/lost-element/plan.json';
-  if (!releasesWith('regressions').includes(release)) {
-    ordeal(cwd, 1, line);
-    return '.ordeal/latest';
-  }
-  const now = JSON.parse(ordeal(cwd, 1, `${line} --regressions regressions --json`));
-  expect(missing(fieldsOf(readJson(cwd, 'run-result.json')), fieldsOf(now))).toEqual([]);
-  expect(now.runs).toMatchObject([{ verdict: 'fail' }, { verdict: 'fail' }]);
-  return now.runs.find(({ name }) => !name.startsWith('regression')).directory;
-}
-
-test.each(releases)('the plans of %s fail again, and the new results have all the old fields', async release => {
-  const cwd = workspace(release);
-  const directory = runPlans(cwd, release);
-  for (const file of ['verdict.json', 'plan.json', 'host.json', 'environment.json']) {
-    const now = readJson(cwd, directory, file);
-    // 0.1.0 reported a recovery time even without a fault to recover from.
-    const before = fieldsOf(readJson(cwd, 'runs/lost-element', file)).filter(field => !field.includes('.recoveryMs'));
-    expect(missing(before, fieldsOf(now))).toEqual([]);
-    expect(now.version).toBeTypeOf('number');
-  }
-  await reported(cwd, 1, 'runs .ordeal --exit-code');
-  await reported(cwd, 0, 'runs/passing --exit-code');
-});
 
 test('the configurations and conversion flags of 0.1.0 work', () => {
   const cwd = workspace('0.1.0');
@@ -140,27 +88,6 @@ test.each(releasesWith('bugs'))('the bug file and the history of nights of %s wo
     expect.arrayContaining(readJson(recorded(release, 'nights.json')).jobs),
   );
   expect(missing(fieldsOf(before), fieldsOf(overview))).toEqual([]);
-});
-
-describe('an audit', () => {
-  const line = 'audit lossy.yaml -w g-set --episodes 1 --bail --json';
-
-  test('has all the fields of every release', () => {
-    const now = JSON.parse(ordeal(workspace('0.1.0'), 1, line));
-    const before = releasesWith('audit').flatMap(release => fieldsOf(readJson(recorded(release, 'audit-result.json'))));
-    expect(missing(before, fieldsOf(now))).toEqual([]);
-  });
-
-  test.each(releasesWith('audit'))('of %s still fails, and is the baseline of a new one', async release => {
-    const cwd = workspace(release);
-    expect(await reported(cwd, 1, 'audit --format markdown --exit-code')).toContain('durability');
-    const now = JSON.parse(ordeal(cwd, 1, `${line} --baseline audit`));
-    // The replay of the baseline ends it, so its search has no time to report.
-    const before = fieldsOf(readJson(cwd, 'audit-result.json')).filter(
-      field => !/^\.audits\[]\.(time|sources)\b/.test(field),
-    );
-    expect(missing(before, fieldsOf(now))).toEqual([]);
-  });
 });
 
 test(
