@@ -55,7 +55,8 @@ const keys = {
     is: 'duration',
     run: 'episodes',
     audit: 'budget',
-    auditHelp: 'the budget, which begins once images are built; the checks under way are finished after it (default: 10m)',
+    auditHelp:
+      'the budget, which begins once images are built; the checks under way are finished after it (default: 10m)',
     common: ['run', 'audit'],
     conflicts: ['runs', 'plan', 'watch'],
     perShard: true,
