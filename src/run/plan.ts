@@ -194,6 +194,8 @@ export interface PlannedRun {
   readonly replayOf?: string;
   /** See `Policy`. */
   readonly skipsControls?: boolean;
+  /** Whether it must send few requests, so that it ends before a known crash. */
+  readonly isSparing?: boolean;
   /** Whether it gathers evidence for a fix, so that replicas get their whole time to converge despite a known bug. */
   readonly isPatient?: boolean;
   /** The settings that an audit chose. */

@@ -127,6 +127,8 @@ export interface OpenSystem extends AsyncDisposable {
   connect(node: NodeName, process: ProcessId): Promise<Client>;
   /** Whether `connect` starts a program. That may take a minute, and never counts towards the timeout of an operation. @default false */
   readonly clientIsProgram?: boolean;
+  /** Set if the numeric keys from here on may be those of other runs on the cluster. */
+  readonly keyLimit?: number;
   /** Prepares a new namespace for a workload. `isFirst`: it leads its mix, so maintenance should act on its data. */
   inNamespace?(
     options: OpenOptions & { readonly isFirst: boolean },

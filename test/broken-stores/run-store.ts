@@ -45,6 +45,7 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsK
   readonly onCluster?: (cluster: FakeCluster, clock: FakeClock) => void;
   readonly signal?: AbortSignal;
   readonly clock?: FakeClock;
+  readonly keyLimit?: number;
   /** Whether it is decided as an episode of an audit. */
   readonly isExploratory?: boolean;
   /** Whether it stands for an audit's episode of elections. Its faults are then partitions. */
@@ -81,6 +82,7 @@ export async function runStore(store: Store, options: Options) {
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
     clock = new FakeClock(),
+    keyLimit,
     isExploratory = false,
     onCluster,
     running,
@@ -134,6 +136,7 @@ export async function runStore(store: Store, options: Options) {
     open: async () => ({
       ...disposable,
       cluster,
+      keyLimit,
       connect: async node => ({
         ...disposable,
         invoke: async invocation =>

@@ -120,7 +120,9 @@ describe('a warm cluster', () => {
     const { got, run, directory } = await runOn(pool, store);
     expect(withSnapshot([got, run?.facts.notes])).toEqual(['fail', [mentioning('1')]]);
     const log = readFileSync(join(present(directory), 'nodes/n1.log'), 'utf8');
-    expect(new Set(log.trim().replaceAll(/\d\d$/gm, '').split('\n'))).toEqual(new Set(['key 100000']));
+    // A key outside the range of its run would also look invented to a later one.
+    const ranges = Array.from(log.matchAll(/^key (\d+)$/gm), ([, key]) => Math.floor(Number(key) / 10_000_000));
+    expect(new Set(ranges)).toEqual(new Set([1]));
     expect(store.clusters.open).toBe(0);
   });
 

@@ -111,6 +111,15 @@ test.each(Object.keys(limited))('a store that %s passes', async name => {
   expect((await runStore(limited[name](), { ...brief, convergeWithin: '10s' })).verdict).toBe('pass');
 });
 
+test('the sample stays within the keys of its run, and still finds a hashed shard there', async () => {
+  const keys = [];
+  const store = failing(
+    (key, { phase }) => phase === 'liveness' && keys.push(key) > 400 && shardings.hash(key, 16) === 5,
+  );
+  expect(await runStore(store, { ...brief, keyLimit: 10_000_000 })).toMatchObject(stopped);
+  expect(keys.filter(key => key < 0 || key >= 10_000_000)).toEqual([]);
+});
+
 test('the quorum proof reads the earlier data before the sample is written', async () => {
   const options = { workload: 'rw-kv', rate: 600, quorum: 'required' };
   const repaired = new Set();

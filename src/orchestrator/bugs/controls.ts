@@ -76,7 +76,7 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
     for (const share of lighterShares) {
       const cut = cutTo(control.plan, share * timeLimitMs);
       const plan = { ...cut, rate: Math.ceil((share * usualRate * timeLimitMs) / cut.timeLimitMs) };
-      const lighter = await attempt({ ...control, plan });
+      const lighter = await attempt({ ...control, plan, isSparing: true });
       if (!mayBlameRestart(lighter, planned)) return lighter;
     }
     const title = 'a known crash always restarted a node, which counts as a kill';

@@ -23,6 +23,8 @@ const leastSample = 16;
 /** When the rest of the sample is dropped. An audit has many episodes, each with other keys. */
 const sampleMs = { run: 3_000, episode: 300 };
 const mostLanes = 8;
+/** On a cluster that ran before, a run that starts a second later has the keys from here on. */
+const attachedKeyLimit = 1_000_000;
 
 /** Adds to the record of the probe. Null if the run was aborted before that could pass. */
 export async function probeKeys(
@@ -54,6 +56,7 @@ interface Target {
 class KeyWriter {
   private readonly run: StartedRun;
   private readonly options: ProbeOptions;
+  private readonly keyLimit: number;
   private required: Key[];
   private optional: Key[];
   private nodes: ProbeOptions['nodes'];
@@ -74,7 +77,9 @@ class KeyWriter {
         return completion;
       },
     };
-    const sample = sampleOf(options.probe.rewrite ? [...worked] : [], options.fresh);
+    this.keyLimit = run.open.keyLimit ?? (run.plan.attach === undefined ? unusedNumber : attachedKeyLimit);
+    const used = options.probe.rewrite ? [...worked] : [];
+    const sample = run.isSparing ? [] : sampleOf(used, options.fresh, this.keyLimit);
     // A workload that borrows its probe may write some keys in vain by design.
     const suspects = [...failed].filter(key => run.workload.probe !== undefined || worked.has(key)).toReversed();
     this.required = [...new Set([...sample.slice(0, leastSample), ...suspects])];
@@ -144,7 +149,7 @@ class KeyWriter {
     const { fresh } = this.options;
     this.timeouts = 0;
     for (let count = 0; count < leastSample; count++) {
-      const key = count % 2 === 0 ? fresh() : spreadKey(sampleSize + fresh());
+      const key = count % 2 === 0 ? fresh() : spreadKey(sampleSize + fresh(), this.keyLimit);
       if ((await this.write(this.target(key))) || this.timeouts > 0) return false;
     }
     return true;
@@ -174,19 +179,19 @@ class KeyWriter {
 }
 
 /** Every beginning of it has used keys, consecutive new ones for a modulus, and distant new ones for ranges. */
-function sampleOf(used: readonly Key[], fresh: () => number): readonly Key[] {
+function sampleOf(used: readonly Key[], fresh: () => number, keyLimit: number): readonly Key[] {
   let serial = fresh();
   const even = [...new Set(Array.from({ length: sampleSize / 2 }, (_, at) => used[spread(at, used.length)]))];
   return Array.from({ length: sampleSize }, (_, at) => {
     if (at % 8 === 2) return fresh();
-    return (at % 2 === 1 ? even.shift() : undefined) ?? spreadKey(serial++);
+    return (at % 2 === 1 ? even.shift() : undefined) ?? spreadKey(serial++, keyLimit);
   });
 }
 
 /** It stays out of the scans of later runs. */
-function spreadKey(serial: number): number {
-  const key = spread(serial, unusedNumber);
-  return String(key).startsWith(String(firstGroupKeys.scan).slice(0, 3)) ? key - 1_000_000 : key;
+function spreadKey(serial: number, limit: number): number {
+  const key = spread(serial, limit);
+  return String(key).startsWith(String(firstGroupKeys.scan).slice(0, 3)) ? Math.floor(key / 2) : key;
 }
 
 /** Multiples of the golden ratio: any run of serials divides the size evenly. */
