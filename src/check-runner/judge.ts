@@ -60,6 +60,8 @@ export interface JudgeRequest {
   readonly excused?: readonly string[];
   /** Whether each result lists what its checker has verified, which takes another pass over the history. @default false */
   readonly listsVerified?: boolean;
+  /** Whether it is the beginning of a history that was checked in full. Its final reads then count, even if they have not ended. @default false */
+  readonly isPrefix?: boolean;
 }
 
 /**
@@ -106,6 +108,7 @@ export function taskOf(request: JudgeRequest): { readonly task: JudgeTask; reado
     bail: bail && excused.length === 0,
     excused,
     listsVerified: request.listsVerified ?? false,
+    ...(request.isPrefix && { isPrefix: true }),
     expectation,
     imports: own.map(object => importOf(isModel(object) ? 'model' : 'checker', object)),
     budget,

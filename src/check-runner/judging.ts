@@ -76,7 +76,7 @@ export function* judgingHistory(
   const readings = [...otherReadings(history, task)];
   const measures = measuresOf(history);
   const names = [...new Set([...measures, ...chosenCheckers(task, history), ...(task.required ?? [])])];
-  const checkers = names.map(name => onlyBeforeEnd(checkerByName(name, task), history));
+  const checkers = names.map(name => onlyBeforeEnd(checkerByName(name, task), history, task));
   // Not looked up by name: a custom checker may be called `liveness` too, and then both run.
   if (phaseStart(history, 'liveness') !== null && !checkers.includes(liveness)) {
     names.splice(measures.length, 0, liveness.name);

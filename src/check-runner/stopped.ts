@@ -5,14 +5,15 @@
 import type { Checker, CheckResult } from '../checker/checker.ts';
 import { liveness } from '../checker/liveness.ts';
 import { type History, phaseStart } from '../history/history.ts';
+import type { JudgeTask } from './task.ts';
 
 /** Histories of earlier formats keep the verdict that their release gave them. */
 const firstFormat = 7;
 const detail = 'the run was stopped before its final reads ended';
 
 /** Returns the checker itself, unless it needs final reads that this history has only begun. */
-export function onlyBeforeEnd(checker: Checker, whole: History): Checker {
-  if (!checker.judgesEnd || checker === liveness || !hasOpenFinalReads(whole)) return checker;
+export function onlyBeforeEnd(checker: Checker, whole: History, { isPrefix }: Pick<JudgeTask, 'isPrefix'>): Checker {
+  if (isPrefix || !checker.judgesEnd || checker === liveness || !hasOpenFinalReads(whole)) return checker;
   const unchecked: CheckResult = {
     checker: checker.name,
     validity: 'unknown',

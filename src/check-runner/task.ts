@@ -48,6 +48,8 @@ export interface JudgeTask {
   readonly excused?: readonly string[];
   /** Whether results get the facts of `Checker.verified`. */
   readonly listsVerified?: boolean;
+  /** See `JudgeRequest`. */
+  readonly isPrefix?: boolean;
   /** Models and checkers that are not in a catalogue. */
   readonly imports: readonly Import[];
   /** For each checker. */

@@ -121,7 +121,7 @@ async function findingsShownBy(file: string, { request, judged }: CheckedRun): P
   const { findings } = judged.diagnosis;
   // Built-in checkers report missing final reads as such. A custom one may take them for a loss.
   const checkers = (request.checkers ?? []).filter(checker => typeof checker === 'string' || !checker.judgesEnd);
-  const early = await judge({ ...request, file, checkers }).catch(() => null);
+  const early = await judge({ ...request, file, checkers, isPrefix: true }).catch(() => null);
   return (early?.diagnosis.findings ?? [])
     .filter(({ violation }) => !dependsOnTime(violation))
     .flatMap(found => {

@@ -145,6 +145,15 @@ test('a signal leaves the check open, says what was stuck, accuses nobody, and k
   await fc.assert(property, { numRuns: fuzzRuns(200, 25) });
 });
 
+test('unfinished final reads still date a violation, as the beginning of a longer history', async () => {
+  const clock = new FakeClock();
+  using interrupt = signalAfter(clock, 3_000);
+  const [store, options] = suffering({ symptom: 'stale', who: 'all', share: Infinity }, clock);
+  const { directory } = await runStore(store, { ...options, signal: interrupt.signal });
+  const { diagnosis } = await judge({ file: directory.history, isPrefix: true });
+  expect(diagnosis.findings.map(({ violation }) => violation)).toEqual(['lost-write']);
+});
+
 test('a stopped history is checked by every built-in checker, and a healthy one has no finding', async () => {
   const workloads = ['g-set', 'or-set', 'g-counter', 'write-once', 'conflicts', 'queue', 'kafka', 'kafka-txn', 'watch'];
   const property = fc.asyncProperty(
