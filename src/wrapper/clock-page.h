@@ -55,8 +55,8 @@ typedef int (*clock_reader)(clockid_t, struct timespec *);
 struct hook_links {
   uintptr_t vdso, vdso_end;
   clock_reader read_true_clock;
-  // Only the readings of a process that serves prove a fault. It has bound a port or a path, was forked by one that had,
-  // or was given a socket when its program began. A logger beside the store is none of these.
+  // Only the readings of a process that serves prove a fault. It has bound a port or a path, was forked by one that
+  // had, or was given a socket when its program began. A logger beside the store is none of these.
   long serves;
 };
 #define LINKS_ADDRESS (PAGE_ADDRESS - sizeof(struct hook_links))
