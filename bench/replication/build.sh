@@ -1,8 +1,8 @@
 #!/bin/bash
 # Builds the images of the benchmark's stores, or all of them if none is named. Libraries are fetched into a temporary folder.
-# raftkv and insynckv need Go 1.23 or later, pysyncobj-store needs pip, and jgroups-raft-store needs Maven and a JDK.
+# raftkv, insynckv and ringkv need Go 1.23 or later, pysyncobj-store needs pip, and jgroups-raft-store needs Maven and a JDK.
 #
-#     bench/replication/build.sh [raftkv] [insynckv] [pysyncobj-store:VERSION] [jgroups-raft-store:VERSION]
+#     bench/replication/build.sh [raftkv] [insynckv] [ringkv] [pysyncobj-store:VERSION] [jgroups-raft-store:VERSION]
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -33,7 +33,7 @@ jgroups_raft() {
   javac --release 17 -proc:none -cp 'image/lib/*' -d image "$here/jgroups-raft/Server.java"
 }
 
-[ $# -gt 0 ] || set -- raftkv insynckv pysyncobj-store:0.3.{15,16} jgroups-raft-store:1.0.{13,14}
+[ $# -gt 0 ] || set -- raftkv insynckv ringkv pysyncobj-store:0.3.{15,16} jgroups-raft-store:1.0.{13,14}
 for image; do
   version=${image#*:}
   cd "$(mktemp -d -p "$work")"
@@ -41,6 +41,7 @@ for image; do
   case $image in
   raftkv) go_store raft ;;
   insynckv) go_store in-sync ;;
+  ringkv) go_store ring ;;
   pysyncobj-store:?*) pysyncobj ;;
   jgroups-raft-store:?*) jgroups_raft ;;
   *)

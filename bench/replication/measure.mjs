@@ -28,8 +28,9 @@ const outcomes = { 0: 'pass', 1: 'found', 2: 'unknown', 3: 'vacuous', 4: 'limit'
 /** An interrupted run has no result. */
 export async function measure({ store, change, way, seed, budgetSeconds, flags, dist, folder, signal }) {
   mkdirSync(folder);
-  const configuration = parse(readFileSync(join(import.meta.dirname, store, 'ordeal.yaml'), 'utf8'));
-  Object.assign(configuration.system, change);
+  const { file = 'ordeal.yaml', symptoms, ...ofSystem } = change;
+  const configuration = parse(readFileSync(join(import.meta.dirname, store, file), 'utf8'));
+  Object.assign(configuration.system, ofSystem);
   writeFileSync(join(folder, 'ordeal.yaml'), stringify(configuration));
   if (rounds.includes(way))
     writeFileSync(join(folder, 'round.yaml'), stringify({ hypothesis: 'The store survives it.', rounds: [way] }));
@@ -60,18 +61,31 @@ export async function measure({ store, change, way, seed, budgetSeconds, flags, 
   // Node also exits with 1 if ordeal cannot be loaded, so an exit code counts only with a result.
   const outcome = (result && outcomes[child.exitCode]) ?? 'no setup';
   const bugs = outcome === 'found' ? (result.overview?.bugs ?? []).filter(({ isFailing }) => isFailing) : [];
-  const verdictsMs = bugs.map(({ run }) =>
+  const own = bugs.filter(({ signatures }) => signatures.some(each => symptoms?.includes(partsOf(each).kind) ?? true));
+  const verdictsMs = own.map(({ run }) =>
     unlessMissing(() => statSync(resolve(folder, run, 'verdict.json')).mtimeMs, endedMs),
   );
+  const underFaultsSeconds = result?.audits?.[0]?.time?.underFaults;
   return {
-    outcome,
+    outcome: outcome === 'found' && symptoms && own.length === 0 ? 'other finding' : outcome,
     exit: child.exitCode ?? child.signalCode,
     seconds: Math.round((Math.min(endedMs, ...verdictsMs) - beganMs) / 1000),
     totalSeconds: Math.round((endedMs - beganMs) / 1000),
-    findings: bugs.map(({ title, signatures, trigger }) => ({ title, signatures, trigger })),
+    percentUnderFaults: underFaultsSeconds && Math.round((100_000 * underFaultsSeconds) / (endedMs - beganMs)),
+    findings: bugs.map(({ title, signatures, trigger }) => ({
+      title,
+      signatures,
+      symptoms: signatures.map(partsOf),
+      trigger,
+    })),
     elections: elections.size,
     load: Number((loads.reduce((sum, load) => sum + load) / loads.length).toFixed(1)),
   };
+}
+
+function partsOf(signature) {
+  const [kind, workload] = signature.split(':');
+  return { kind, workload };
 }
 
 /**
@@ -79,6 +93,7 @@ export async function measure({ store, change, way, seed, budgetSeconds, flags, 
  * a cluster and a run, so an election is identified by the text of its line.
  */
 function electionsIn(folder, pattern) {
+  if (!pattern) return [];
   const pathsIn = parent => unlessMissing(() => readdirSync(parent), []).map(name => join(parent, name));
   const owners = pathsIn(folder).flatMap(path => [path, ...pathsIn(path)]);
   const logs = owners.flatMap(owner => pathsIn(join(owner, 'nodes'))).filter(path => path.endsWith('.log'));

@@ -1,9 +1,15 @@
 /**
  * The stores of the benchmark, each in the folder of its name. A bug is a change to the store's `ordeal.yaml`,
- * and `none` is the correct store. `election` matches the whole line that a node logs when it begins to lead.
+ * and `none` or `none-NAME` is the correct store. A bug may name another `file` to change. If it lists `symptoms`,
+ * only findings of these kinds count. `election` matches the whole line that a node logs when it begins to lead.
  * The bugs in `heldOut` are measured only if they are named.
  */
 const mutants = (...names) => Object.fromEntries(names.map(name => [name, { environment: { MUTANT: name } }]));
+const ring = (file, name, ...symptoms) => ({ [name]: { ...mutants(name)[name], file, symptoms } });
+const valueUndone = ['lost-write', 'old-value', 'stale-read', 'stale-or-lost', 'wrong-refusal'];
+const twoValuesChosen = [...valueUndone, 'lost-update', 'two-holders'];
+
+export const isCorrect = bug => /^none(-|$)/.test(bug);
 
 export const stores = {
   raft: {
@@ -24,6 +30,18 @@ export const stores = {
     election: /^.*became primary in epoch.*\n/gm,
     bugs: mutants('drop-unrecorded', 'no-op-locally', 'early-read', 'unclean-takeover', 'truncate-to-commit', 'none'),
     heldOut: mutants('held-1', 'held-2', 'held-3', 'held-4', 'held-5'),
+  },
+  ring: {
+    bugs: {
+      ...ring('lin.yaml', 'read-no-write-back', ...valueUndone),
+      ...ring('lin.yaml', 'promise-not-saved', ...twoValuesChosen),
+      ...ring('lin.yaml', 'promised-as-accepted', ...twoValuesChosen),
+      ...ring('lin.yaml', 'unavailable-after-partial', 'dirty-read', 'wrong-count'),
+      ...ring('ev.yaml', 'tombstone-by-timer', 'lost-write', 'old-value'),
+      ...ring('ev.yaml', 'lww-tie', 'not-converged'),
+      'none-lin': { file: 'lin.yaml' },
+      'none-ev': { file: 'ev.yaml' },
+    },
   },
   pysyncobj: {
     election: /^.*role \d -> 2.*\n/gm,

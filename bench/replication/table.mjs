@@ -1,18 +1,20 @@
 /**
  * Formats results as a Markdown table, with a row for each bug and an outcome for each seed.
  */
+import { isCorrect } from './stores.mjs';
+
 export function table(results, { bugs, ways, seeds }) {
   const of = (bug, way) =>
     seeds.map(seed => results.find(result => result.bug === bug && result.way === way && result.seed === seed));
   const rows = bugs.map(bug => [
     `\`${bug}\``,
-    ...ways.flatMap(way => [of(bug, way).map(outcomeOf).join(', '), of(bug, way).map(electionsOf).join(', ')]),
+    ...ways.flatMap(way => [outcomeOf, electionsOf, shareOf].map(cellOf => of(bug, way).map(cellOf).join(', '))),
     kindsOf(results.filter(result => result.bug === bug)),
   ]);
-  const head = ['Bug', ...ways.flatMap(way => [way, 'Elections']), 'Findings'];
+  const head = ['Bug', ...ways.flatMap(way => [way, 'Elections', 'Under faults']), 'Findings'];
   const lines = [head, head.map(() => '---'), ...rows].map(cells => `| ${cells.join(' | ')} |`);
 
-  const planted = bugs.filter(bug => bug !== 'none');
+  const planted = bugs.filter(bug => !isCorrect(bug));
   const scores = ways.map(way => {
     const counts = planted.map(bug => of(bug, way).filter(result => result?.outcome === 'found').length);
     const byAny = counts.filter(count => count > 0).length;
@@ -28,14 +30,19 @@ function outcomeOf(result) {
   if (result === undefined) return '-';
   if (result.outcome === 'no setup') return `no setup (exit ${result.exit})`;
   if (result.outcome !== 'found') return result.outcome;
-  return result.bug === 'none' ? `**alarm at ${result.seconds} s**` : `**${result.seconds} s**`;
+  return isCorrect(result.bug) ? `**alarm at ${result.seconds} s**` : `**${result.seconds} s**`;
 }
 
 function electionsOf(result) {
   return result?.elections || '-';
 }
 
+/** Only an audit accounts for its time. */
+function shareOf(result) {
+  return result?.percentUnderFaults === undefined ? '-' : `${result.percentUnderFaults}%`;
+}
+
 function kindsOf(results) {
   const signatures = results.flatMap(({ findings }) => findings).flatMap(finding => finding.signatures);
-  return [...new Set(signatures.map(signature => signature.split(':')[0]))].join(', ');
+  return [...new Set(signatures)].join(', ');
 }
