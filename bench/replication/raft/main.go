@@ -10,8 +10,10 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -25,15 +27,46 @@ func main() {
 		maelstrom()
 		return
 	}
-	id, err := strconv.ParseUint(os.Args[1], 10, 64)
+	if slices.Contains(adminCommands, os.Args[1]) {
+		admin(os.Args[1], os.Args[2:])
+		return
+	}
+	slot, err := strconv.ParseUint(os.Args[1], 10, 64)
 	must(err)
-	n := newNode(id, strings.Split(os.Args[2], ","), os.Args[3])
-	go n.run()
+	peers, dir := strings.Split(os.Args[2], ","), os.Args[3]
+	var routes atomic.Pointer[http.ServeMux]
+	start := func() {
+		n := newNode(identify(slot, peers, dir), peers, dir)
+		go n.run()
+		routes.Store(n.routes())
+	}
+	if exists(joinFile) {
+		routes.Store(joiningRoutes())
+		go start()
+	} else {
+		start()
+	}
+	log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		routes.Load().ServeHTTP(w, r)
+	})))
+}
 
-	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
+func joiningRoutes() *http.ServeMux {
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(status{Role: "joining"})
+	})
+	routes.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(503) })
+	return routes
+}
+
+func (n *node) routes() *http.ServeMux {
+	routes := http.NewServeMux()
+	routes.HandleFunc("POST /admin/{op}", n.serveAdmin)
+	routes.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
 		json.NewEncoder(w).Encode(n.status.Load())
 	})
-	http.HandleFunc("/kv/{key}", func(w http.ResponseWriter, r *http.Request) {
+	routes.HandleFunc("/kv/{key}", func(w http.ResponseWriter, r *http.Request) {
 		var body struct{ Value, From, To json.RawMessage }
 		text, err := io.ReadAll(r.Body)
 		if err != nil || (len(text) > 0 && json.Unmarshal(text, &body) != nil) {
@@ -61,7 +94,7 @@ func main() {
 			io.WriteString(w, `{"value":`+a.value+`}`)
 		}
 	})
-	log.Fatal(http.ListenAndServe(":8080", nil))
+	return routes
 }
 
 func (n *node) serve(gone context.Context, c command) answer {

@@ -30,6 +30,7 @@ type command struct {
 	ID       uint64
 	Op, Key  string
 	From, To string `json:",omitempty"`
+	Member   uint64 `json:",omitempty"`
 }
 
 // 200 and 204 took effect, 404 and 409 are refusals, 503 was never proposed, 504 is unknown.
@@ -44,6 +45,7 @@ type request struct {
 	gone     context.Context
 	done     chan answer
 	answered bool
+	ticks    int // the age of an admin request
 }
 
 func (q *request) answer(a answer) {
@@ -62,6 +64,8 @@ type readBatch struct {
 type state struct {
 	Data  map[string]string
 	Chain uint32 // checksum of all applied entries, for the log only
+
+	Generation uint64 `json:",omitempty"` // of the newest member
 }
 
 type status struct {
@@ -73,6 +77,7 @@ type status struct {
 type node struct {
 	id, leader, applied, snapshotAt uint64
 
+	peers    []string
 	raft     *raft.RawNode
 	log      *raft.MemoryStorage
 	wal      *wal
@@ -88,25 +93,29 @@ type node struct {
 	asking    map[uint64]*readBatch // waiting for a read index
 	confirmed []*readBatch          // waiting to apply it
 	byIndex   map[uint64]*request
+	transfer  *request
 }
 
 func newNode(id uint64, peers []string, dir string) *node {
-	n := &node{id: id, log: raft.NewMemoryStorage(), requests: make(chan *request, 1024),
+	n := &node{id: id, peers: peers, log: raft.NewMemoryStorage(), requests: make(chan *request, 1024),
 		proposed: map[uint64]*request{}, asking: map[uint64]*readBatch{}}
 	n.byIndex = map[uint64]*request{}
-	for i := range peers {
-		n.members.Voters = append(n.members.Voters, uint64(i+1))
+	var founders []uint64
+	for i := 0; i < len(peers) && id < slots; i++ {
+		founders = append(founders, uint64(i+1))
 	}
 	n.status.Store(&status{Role: "follower"})
 	var snapshot pb.Snapshot
 	var entries []pb.Entry
-	n.wal, snapshot, n.hard, entries = openWAL(dir, n.members)
-	must(n.log.ApplySnapshot(snapshot))
+	n.wal, snapshot, n.hard, entries = openWAL(dir, founders)
+	if !raft.IsEmptySnap(snapshot) {
+		must(n.log.ApplySnapshot(snapshot))
+	}
 	must(n.log.Append(entries))
 	must(n.log.SetHardState(n.hard))
 	n.restore(snapshot)
 	c := &raft.Config{ID: id, HeartbeatTick: 1, ElectionTick: 10, Storage: n.log, Applied: n.applied,
-		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256, CheckQuorum: true, PreVote: true,
+		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256, CheckQuorum: true, PreVote: true, StepDownOnRemoval: true,
 		Logger: &raft.DefaultLogger{Logger: log.Default()}}
 	if ticks, err := strconv.Atoi(os.Getenv("ELECTION_TICKS")); err == nil {
 		c.ElectionTick = ticks
@@ -123,7 +132,7 @@ func newNode(id uint64, peers []string, dir string) *node {
 	var err error
 	n.raft, err = raft.NewRawNode(c)
 	must(err)
-	n.net = connect(id, peers)
+	n.net = connect(slotOf(id), peers)
 	return n
 }
 
@@ -135,18 +144,46 @@ func (n *node) run() {
 		}
 		select {
 		case <-ticker.C:
-			n.raft.Tick()
+			n.tick()
 			n.expire()
 		case m := <-n.net.inbox:
-			n.raft.Step(m)
+			n.step(m)
 			for i := len(n.net.inbox); i > 0; i-- {
-				n.raft.Step(<-n.net.inbox)
+				n.step(<-n.net.inbox)
 			}
 		case report := <-n.net.reports:
 			report(n.raft)
 		case q := <-n.requests:
-			n.queued = append(n.queued, q)
+			n.accept(q)
 		}
+	}
+}
+
+func (n *node) tick() {
+	n.raft.Tick()
+	n.tickMembers()
+	n.tickTransfer()
+}
+
+// step drops a message for an earlier or later member at this address.
+func (n *node) step(m pb.Message) {
+	if m.To == n.id {
+		n.raft.Step(m)
+	}
+}
+
+func (n *node) accept(q *request) {
+	switch {
+	case q.Op == "list":
+		q.answer(n.list())
+	case n.isRemoved():
+		q.answer(answer{status: 503})
+	case q.Op == "transfer-leadership":
+		n.startTransfer(q)
+	case q.Member != 0:
+		n.acceptChange(q)
+	default:
+		n.queued = append(n.queued, q)
 	}
 }
 
@@ -167,8 +204,7 @@ func (n *node) dispatch() {
 		if q.ID == 0 {
 			q.ID = rand.Uint64() | 1
 		}
-		data, _ := json.Marshal(q.command)
-		if n.raft.Propose(data) == nil {
+		if n.propose(q.command) == nil {
 			n.proposed[q.ID] = q
 		} else if n.proposed[q.ID] == nil {
 			q.answer(answer{status: 503})
@@ -193,7 +229,8 @@ func (n *node) handle(rd raft.Ready) {
 		n.restore(rd.Snapshot)
 		log.Printf("installed snapshot %d", n.applied)
 	} else if len(rd.Entries) > 0 || !raft.IsEmptyHardState(rd.HardState) {
-		n.wal.append(n.hard, rd.Entries, rd.MustSync)
+		// A restart must not undo a change of members, so its commit index is synced too.
+		n.wal.append(n.hard, rd.Entries, rd.MustSync || slices.ContainsFunc(rd.CommittedEntries, isChange))
 	}
 	must(n.log.Append(rd.Entries))
 	n.net.send(rd.Messages)
@@ -243,6 +280,7 @@ func (n *node) handle(rd raft.Ready) {
 func (n *node) leaderChanged(leader uint64) {
 	n.leader = leader
 	n.askAgain(0)
+	n.noticeSuccessor()
 	if mutant == "lost-leader-fails" { // "leadership lost" is reported as a definite failure
 		for id, q := range n.proposed {
 			q.answer(answer{status: 503})
@@ -289,10 +327,11 @@ func (n *node) expire() {
 }
 
 func (n *node) apply(e pb.Entry) {
-	var c command
+	c, generation := commandOf(e), n.state.Generation
 	a := answer{status: 204}
-	if len(e.Data) > 0 {
-		must(json.Unmarshal(e.Data, &c))
+	if c.Member != 0 {
+		a = n.applyChange(e, c)
+	} else if len(e.Data) > 0 {
 		old, exists := n.state.Data[c.Key]
 		switch {
 		case c.Op == "delete":
@@ -318,7 +357,8 @@ func (n *node) apply(e pb.Entry) {
 		q.answer(a)
 		delete(n.proposed, c.ID)
 	}
-	if e.Index-n.snapshotAt >= snapshotEvery {
+	// A new member accepts only a snapshot that lists it.
+	if e.Index-n.snapshotAt >= snapshotEvery || n.state.Generation > generation {
 		n.snapshot(e.Index)
 	}
 }
@@ -333,7 +373,9 @@ func (n *node) snapshot(index uint64) {
 		must(err)
 	}
 	n.wal.replace(s, n.hard, tail)
-	must(n.log.Compact(index - keepEntries))
+	if first, _ := n.log.FirstIndex(); index >= first+keepEntries {
+		must(n.log.Compact(index - keepEntries))
+	}
 	n.snapshotAt = index
 }
 
@@ -346,4 +388,5 @@ func (n *node) restore(s pb.Snapshot) {
 		must(json.Unmarshal(s.Data, &fresh))
 	}
 	n.state, n.applied, n.snapshotAt = fresh, s.Metadata.Index, s.Metadata.Index
+	n.members = s.Metadata.ConfState
 }

@@ -48,7 +48,7 @@ func listen(self uint64, peers []string) *transport {
 func (t *transport) send(messages []pb.Message) {
 	for _, m := range messages {
 		select {
-		case t.queues[m.To] <- m:
+		case t.queues[slotOf(m.To)] <- m:
 		default:
 			go t.report(m, false)
 		}

@@ -36,20 +36,24 @@ func parse(data []byte) (m pb.Message, size int) {
 	return m, size
 }
 
-func openWAL(dir string, members pb.ConfState) (w *wal, s pb.Snapshot, h pb.HardState, entries []pb.Entry) {
+// A new member has no founders, and begins with an empty snapshot.
+func openWAL(dir string, founders []uint64) (w *wal, s pb.Snapshot, h pb.HardState, entries []pb.Entry) {
 	w = &wal{dir: dir}
 	data, err := os.ReadFile(filepath.Join(dir, "wal"))
 	if os.IsNotExist(err) {
-		s.Metadata = pb.SnapshotMetadata{Index: 1, Term: 1, ConfState: members}
-		h = pb.HardState{Term: 1, Commit: 1}
+		if len(founders) > 0 {
+			s.Metadata = pb.SnapshotMetadata{Index: 1, Term: 1, ConfState: pb.ConfState{Voters: founders}}
+			h = pb.HardState{Term: 1, Commit: 1}
+		}
 		w.replace(s, h, nil)
 		return
 	}
 	must(err)
+	hasSnapshot := false
 	for m, size := parse(data); size > 0; m, size = parse(data) {
 		data = data[size:]
 		if m.Snapshot != nil {
-			s = *m.Snapshot
+			s, hasSnapshot = *m.Snapshot, true
 		}
 		h = pb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}
 		for _, e := range m.Entries {
@@ -57,7 +61,7 @@ func openWAL(dir string, members pb.ConfState) (w *wal, s pb.Snapshot, h pb.Hard
 			entries = append(entries[:at], e)
 		}
 	}
-	if s.Metadata.Index == 0 {
+	if !hasSnapshot {
 		log.Fatal("the log is damaged: no snapshot")
 	}
 	if len(data) > 0 {
@@ -76,16 +80,21 @@ func (w *wal) append(h pb.HardState, entries []pb.Entry, sync bool) {
 }
 
 func (w *wal) replace(s pb.Snapshot, h pb.HardState, entries []pb.Entry) {
-	f, err := os.Create(filepath.Join(w.dir, "wal.new"))
+	f := replaceFile(filepath.Join(w.dir, "wal"), record(&s, h, entries))
+	w.file.Close()
+	w.file = f
+}
+
+func replaceFile(path string, data []byte) *os.File {
+	f, err := os.Create(path + ".new")
 	must(err)
-	_, err = f.Write(record(&s, h, entries))
+	_, err = f.Write(data)
 	must(err)
 	must(f.Sync())
-	must(os.Rename(f.Name(), filepath.Join(w.dir, "wal")))
-	d, err := os.Open(w.dir)
+	must(os.Rename(f.Name(), path))
+	d, err := os.Open(filepath.Dir(path))
 	must(err)
 	must(d.Sync())
 	d.Close()
-	w.file.Close()
-	w.file = f
+	return f
 }
