@@ -110,9 +110,13 @@ export type Tasks<S> = Readonly<Record<string, Task<S>>>;
 export interface Task<S> {
   /** Resolves with evidence once the node has completed the task. It must not change what clients read. */
   run(context: TaskContext<S>): Promise<string>;
+  /** Whether only its own fault runs it, and not those that go through all tasks. @default false */
+  readonly isOptIn?: boolean;
 }
 
 export interface TaskContext<S> extends NodeContext<S> {
+  /** Another node of the group, if there is one, for the task `transfer-leadership`. */
+  readonly successor: NodeName;
   readonly random: Random;
 }
 

@@ -17,7 +17,7 @@ export function withContext(
   });
   const tasks = mapValues(
     protocol.tasks ?? {},
-    (task): Task<Settings> => ({ run: context => task.run({ ...context, ...change(context) }) }),
+    (task): Task<Settings> => ({ ...task, run: context => task.run({ ...context, ...change(context) }) }),
   );
   return { ...(Object.fromEntries(members) as Protocol), tasks };
 }

@@ -90,6 +90,8 @@ export const allCapabilities = [
   'maintenance',
   /** A node can be forced to catch up by a snapshot. */
   'snapshot-transfer',
+  /** The leader is known, and can be asked to hand over. */
+  'transfer-leadership',
   /** A node is a Kubernetes pod, which returns with its data. */
   'delete-pod',
   'evict-pod',
@@ -448,7 +450,7 @@ export interface Cluster extends AsyncDisposable {
   readonly clientProcesses?: ClientProcesses;
   /** Present with the capability `move-shards`. */
   readonly shards?: ShardControl;
-  /** Present with the capabilities `maintenance` and `snapshot-transfer`, and for a store that declares thresholds. */
+  /** Present with the capabilities `maintenance`, `snapshot-transfer` and `transfer-leadership`, and for a store that declares thresholds. */
   readonly maintenance?: MaintenanceControl;
   /** Postpones the removal of the cluster. Present if evidence can be taken from its nodes. */
   readonly hold?: () => Hold;

@@ -3,6 +3,7 @@ import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 
 export interface MaintenanceControl {
+  /** Without those that only their own fault runs. */
   tasksOf(node: NodeName): readonly string[];
   /** Resolves with evidence once the task is complete. Rejects if the node refuses it, or does not finish in time. */
   run(node: NodeName, task: string, options: TaskOptions): Promise<string>;
@@ -17,6 +18,8 @@ export interface MaintenanceControl {
 export interface TaskOptions {
   readonly signal: AbortSignal;
   readonly random: Random;
+  /** The node that a transfer of leadership proposes. @default any other node of the group */
+  readonly successor?: NodeName;
 }
 
 export type Crossings = Readonly<Record<string, number>>;
@@ -25,10 +28,15 @@ export type Crossings = Readonly<Record<string, number>>;
 export interface MaintenanceOffer {
   readonly tasks: readonly string[];
   readonly transfersSnapshots: boolean;
+  /** Whether it has `transferTask`, and reports its role. */
+  readonly transfersLeadership?: boolean;
 }
 
 /** The longest that `run` and `outrun` take. */
 export const taskDeadlineMs = 20_000;
+
+/** The task that makes the leader hand over. */
+export const transferTask = 'transfer-leadership';
 
 /** In place of a task's name: all tasks in turn. */
 export const anyTask = 'any';

@@ -104,7 +104,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   clients: ['pause-clients'],
   shards: ['move-shards'],
   kubernetes: ['delete-pod', 'evict-pod'],
-  maintenance: ['maintenance', 'snapshot-transfer'],
+  maintenance: ['maintenance', 'snapshot-transfer', 'transfer-leadership'],
 };
 
 const mebibyte = 1024 ** 2;

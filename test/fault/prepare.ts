@@ -1,7 +1,7 @@
 /** Prepares faults for a cluster in memory. */
 import type { NodeName } from '../../src/base/names.ts';
 import { Random } from '../../src/base/random.ts';
-import type { Fault, FaultContext, Parameters } from '../../src/fault/fault.ts';
+import type { Fault, FaultContext, Parameters, StoreView } from '../../src/fault/fault.ts';
 import { faultKind } from '../../src/fault/kinds/catalogue.ts';
 import { LinkTable } from '../../src/fault/link-table.ts';
 import { FakeClock } from '../fake-clock.ts';
@@ -17,6 +17,7 @@ export interface PrepareOptions {
   readonly clock?: FakeClock;
   readonly seed?: number;
   readonly isUrgent?: boolean;
+  readonly store?: FaultContext['store'];
   readonly claims?: FaultContext['claims'];
 }
 
@@ -31,11 +32,17 @@ export function tryPrepare(options: PrepareOptions): Fault | null {
   const { cluster, kind, target = 'one', parameters = {}, seed = 1 } = options;
   const { targets = kind === 'restore' ? cluster.nodes.map(({ name }) => name) : ['n2'] } = options;
   const { links = new LinkTable(cluster.network), clock = new FakeClock() } = options;
+  const { store = storeLedBy(() => targets) } = options;
   const random = Random.fromSeed(seed);
   return faultKind(kind).prepare(
-    { cluster, links, target, targets, random, clock, claims: options.claims, isUrgent: options.isUrgent },
+    { cluster, links, target, targets, random, clock, claims: options.claims, isUrgent: options.isUrgent, store },
     parameters,
   );
+}
+
+export function storeLedBy(leaders: () => readonly NodeName[]): StoreView {
+  const ignore = () => () => undefined;
+  return { leaders: async () => leaders(), onElected: ignore, onAcknowledged: ignore };
 }
 
 /** A cluster with every capability and two clients. */

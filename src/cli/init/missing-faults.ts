@@ -22,6 +22,7 @@ const lines: Readonly<Partial<Record<Capability, string>>> = {
   backup: 'backup: {take: COMMAND, restore: COMMAND}',
   clock: 'image: IMAGE',
   maintenance: 'maintenance: {tasks: {compact: COMMAND}}',
+  'transfer-leadership': 'maintenance: {tasks: {transfer-leadership: COMMAND}}',
   'snapshot-transfer': 'maintenance: {snapshot-transfer: {command: COMMAND, log: TEXT}}',
 };
 

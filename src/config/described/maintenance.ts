@@ -23,7 +23,9 @@ const task = either(
 const transfer = block({ command, log }, { required: { log: 'text that a node logs when it receives a snapshot' } });
 
 export const maintenance = block({
-  tasks: map(task, checkName).describe('commands by name, each optionally with the log text that proves it'),
+  tasks: map(task, checkName).describe(
+    'commands by name, each optionally with the log text that proves it; `transfer-leadership` makes the leader hand over',
+  ),
   thresholds: map(log, checkName).describe('log texts by name, which show that the store did maintenance by itself'),
   'snapshot-transfer': transfer.describe(
     'the log text of a received snapshot, and optionally a command that forces one',

@@ -41,6 +41,7 @@ import { restartLoop } from './restart-loop.ts';
 import { rollingUpgrade } from './rolling-upgrade.ts';
 import { snapshotTransfer } from './snapshot-transfer.ts';
 import { tornWrite } from './torn-write.ts';
+import { transferLeadership } from './transfer-leadership.ts';
 import { wipe } from './wipe.ts';
 
 export const faultKinds: readonly FaultKind[] = [
@@ -86,6 +87,7 @@ export const faultKinds: readonly FaultKind[] = [
   hold,
   strobe,
   drift,
+  transferLeadership,
 ];
 
 /** With the one that no nemesis injects. */

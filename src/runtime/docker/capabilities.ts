@@ -130,6 +130,11 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
       offers.some(offer => offer.transfersSnapshots),
       'the system does not define how to force one: set maintenance.snapshot-transfer',
     ],
+    [
+      'transfer-leadership',
+      offers.some(offer => offer.transfersLeadership),
+      'it needs a command, and roles to prove it: set maintenance.tasks.transfer-leadership and primary',
+    ],
   ];
   const possible: readonly Capability[] = [
     // With an overlay, the kernel's rules apply only to the links of clients.

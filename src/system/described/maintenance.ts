@@ -32,5 +32,11 @@ export function commandMaintenance({ tasks, transfer, ...others }: DescribedMain
 }
 
 function commandTask({ command, ...proof }: DescribedTask): DeclaredTask<unknown> {
-  return { ...proof, run: ({ exec }) => exec(command).then(() => 'exit code 0') };
+  return {
+    ...proof,
+    async run({ exec, successor, addressOf }) {
+      await exec(command, { ORDEAL_MEMBER: successor, ORDEAL_MEMBER_ADDRESS: addressOf(successor) });
+      return 'exit code 0';
+    },
+  };
 }

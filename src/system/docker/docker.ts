@@ -113,7 +113,7 @@ async function startNodes(
   const logins = watchLogins(clock, () => description.loginGraceMs ?? graceMsWith(support, cluster.identities));
   const declared = groupsOf(description, settings, nodes);
   const groups = new RunningGroups(declared, clock);
-  const { control, ...members } = membersOf(description, settings, options);
+  const { control, addressOf, ...members } = membersOf(description, settings, options);
   const contextOf = contextsFor(description, settings, { ...options, groups });
   const { readyDeadlineMs, shards } = description;
   let libraryNotes: readonly string[] = [];
@@ -131,6 +131,7 @@ async function startNodes(
     maintenance: of =>
       maintenanceControl({
         groups: declared,
+        addressOf,
         cluster: of,
         context: signal => ({ ...contextOf(of, signal), ...maintained() }),
       }),

@@ -7,7 +7,7 @@ import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { sum } from '../../base/sum.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
-import type { ClusterContext, TaskContext } from '../../client/protocol.ts';
+import type { ClusterContext, Task, TaskContext } from '../../client/protocol.ts';
 import { type Command, type CommandControl, requireSuccess } from '../../runtime/command-result.ts';
 import { type MaintenanceControl, type TaskOptions, taskDeadlineMs } from '../../runtime/maintenance.ts';
 
@@ -31,7 +31,7 @@ export interface Maintenance<S> {
   };
 }
 
-export interface DeclaredTask<S> {
+export interface DeclaredTask<S> extends Pick<Task<S>, 'isOptIn'> {
   run(context: MaintenanceContext<S>): Promise<string>;
   /** If set, the task is complete only once the node logs this. */
   readonly log?: LogTexts;
@@ -42,9 +42,13 @@ export interface DeclaredTask<S> {
 export interface MaintenanceContext<S> extends TaskContext<S> {
   /** Runs a command in the node. Rejects if it fails. */
   readonly exec: (command: Command, environment?: Readonly<Record<string, string>>) => Promise<void>;
+  /** At which the other nodes reach this one. */
+  readonly addressOf: (node: NodeName) => string;
 }
 
 export interface MaintenanceOptions {
+  /** @default its name */
+  readonly addressOf?: (node: NodeName) => string;
   readonly groups: readonly { readonly nodes: readonly NodeName[]; readonly maintenance?: Maintenance<Settings> }[];
   readonly cluster: {
     readonly commands: Pick<CommandControl, 'run'>;
@@ -53,18 +57,20 @@ export interface MaintenanceOptions {
   readonly context: (signal: AbortSignal) => ClusterContext<Settings>;
 }
 
-export function maintenanceControl({ groups, cluster, context }: MaintenanceOptions): MaintenanceControl {
+export function maintenanceControl({ groups, cluster, context, addressOf }: MaintenanceOptions): MaintenanceControl {
   const members = new Map(
     groups.flatMap(({ nodes, maintenance = {} }) =>
       nodes.map(node => [node, { ...maintenance, nodes, logged: countLines(node, maintenance, cluster) }] as const),
     ),
   );
   const memberOf = (node: NodeName) => present(members.get(node), `${node} is a node`);
-  const contextOf = (node: NodeName, { signal, random }: TaskOptions): MaintenanceContext<Settings> => ({
+  const contextOf = (node: NodeName, { signal, random, successor }: TaskOptions): MaintenanceContext<Settings> => ({
     ...context(signal),
     nodes: memberOf(node).nodes,
     node,
     random,
+    successor: successor ?? otherThan(node, random.fork('successor').shuffle(memberOf(node).nodes)),
+    addressOf: addressOf ?? (name => name),
     async exec(command, environment = {}) {
       const result = await cluster.commands.run(node, command, taskDeadlineMs, { signal, environment });
       requireSuccess([command].flat().join(' '), result);
@@ -75,7 +81,7 @@ export function maintenanceControl({ groups, cluster, context }: MaintenanceOpti
       (cause: Error) => Promise.reject(new Error(hide(cause.message), { cause })),
     );
   return {
-    tasksOf: node => Object.keys(memberOf(node).tasks ?? {}),
+    tasksOf: node => listedTasks(memberOf(node)),
     run: (node, name, options) =>
       bounded(name, options, signal => {
         const { tasks, logged } = memberOf(node);
@@ -108,6 +114,14 @@ export function maintenanceControl({ groups, cluster, context }: MaintenanceOpti
       return Object.fromEntries(counts);
     },
   };
+}
+
+function otherThan(node: NodeName, nodes: readonly NodeName[]): NodeName {
+  return nodes.find(other => other !== node) ?? node;
+}
+
+export function listedTasks({ tasks = {} }: Maintenance<Settings>): readonly string[] {
+  return Object.keys(tasks).filter(name => !tasks[name]?.isOptIn);
 }
 
 type Logged = (texts: LogTexts) => number;

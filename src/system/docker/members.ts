@@ -5,9 +5,11 @@ import type { ClusterContext } from '../../client/protocol.ts';
 import type { MemberControl } from '../../runtime/cluster.ts';
 import type { DockerCluster, DockerClusterOptions } from '../../runtime/docker/cluster.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
+import { type MaintenanceOffer, transferTask } from '../../runtime/maintenance.ts';
 import type { OpenOptions } from '../system.ts';
-import type { DockerDescription, NodeSpec, PodContext } from './description.ts';
-import { declaredGroups, groupsOf, groupWith } from './groups.ts';
+import type { DockerDescription, GroupDescription, NodeSpec, PodContext } from './description.ts';
+import { declaredGroups, groupsOf, groupWith, reportsLeader } from './groups.ts';
+import { listedTasks } from './maintenance.ts';
 import { memberControl } from './membership.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
@@ -16,6 +18,7 @@ export interface Members
   extends Required<
     Pick<DockerClusterOptions, 'nodes' | 'groups' | 'replaceable' | 'growable' | 'spares' | 'maintained' | 'pod'>
   > {
+  readonly addressOf: (node: NodeName) => string;
   /** To be called once the pods are made. */
   readonly control: (
     cluster: DockerCluster,
@@ -41,11 +44,8 @@ export function membersOf(
     replaceable: groups.flatMap(group => (group.membership ? group.nodes : [])),
     growable,
     spares,
-    maintained: new Map(
-      groups.flatMap(({ nodes: own, maintenance: { tasks = {}, transfer } = {} }) =>
-        own.map(node => [node, { tasks: Object.keys(tasks), transfersSnapshots: transfer !== undefined }]),
-      ),
-    ),
+    maintained: new Map(groups.flatMap(group => group.nodes.map(node => [node, offerOf(group)]))),
+    addressOf: node => present(pods.get(node)).node.peerAddress,
     pod(node, all) {
       const group = groupWith(node.name, groups);
       const peers = all.filter(({ name }) => group.nodes.includes(name));
@@ -79,6 +79,15 @@ export function membersOf(
         replicate: node => of(node).replicate(node),
       };
     },
+  };
+}
+
+function offerOf(group: GroupDescription): MaintenanceOffer {
+  const { maintenance = {} } = group;
+  return {
+    tasks: listedTasks(maintenance),
+    transfersSnapshots: maintenance.transfer !== undefined,
+    transfersLeadership: reportsLeader(group) && maintenance.tasks?.[transferTask] !== undefined,
   };
 }
 

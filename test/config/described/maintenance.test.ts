@@ -13,9 +13,9 @@ import { fillText } from '../../../src/system/described/placeholders.ts';
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-maintenance-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-function availableWith(maintenance: string) {
+function availableWith(maintenance: string, client = 'redis') {
   const file = join(directory, 'ordeal.yaml');
-  writeFileSync(file, `system: {image: store, nodes: 3, client: redis, maintenance: ${maintenance}}`);
+  writeFileSync(file, `system: {image: store, nodes: 3, client: ${client}, maintenance: ${maintenance}}`);
   const plan = makePlan(loadRunFile(file, { environment: {} }).request);
   expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
   return present(systemFor(plan.system).atBest?.(plan));
@@ -29,6 +29,15 @@ test.each([
   const available = availableWith(maintenance);
   expect(available.tasks).toEqual(tasks);
   expect([...available.capabilities].filter(name => /maintenance|snapshot/.test(name))).toEqual(capabilities);
+});
+
+test.each([
+  ['redis', true],
+  ['memcached', false],
+])('a transfer of leadership needs roles, which the client %s has: %s', (client, hasRoles) => {
+  const { tasks, capabilities } = availableWith('{tasks: {transfer-leadership: x}}', client);
+  expect(tasks).toEqual(['transfer-leadership']);
+  expect(capabilities.has('transfer-leadership')).toBe(hasRoles);
 });
 
 test.each([
