@@ -57,7 +57,7 @@ export interface ClaimException {
   readonly guarantees: readonly Guarantee[];
   /** Fault families or kinds. @default always, even without faults */
   readonly under?: readonly string[];
-  /** Whether it applies only if the faults of the run, taken together, hit at least half of the nodes. @default false */
+  /** Whether it applies only if the faults of the run, taken together, hit at least half of the nodes, or more than the store tolerates. @default false */
   readonly majority?: boolean;
   /** @default all */
   readonly workloads?: readonly string[];

@@ -28,7 +28,7 @@ const claimException = block(
   {
     guarantees: nonEmpty(some(word(guaranteeNames))).describe('what is not guaranteed'),
     under: nonEmpty(some(text)).describe('fault families or kinds (default: always)'),
-    majority: boolean.describe('only if the faults hit at least half of the nodes'),
+    majority: boolean.describe('only if the faults hit at least half of the nodes, or more than system.tolerates'),
     workloads: nonEmpty(some(text)).describe('the workloads concerned (default: all)'),
     reason: text.describe('shown in reports'),
   },

@@ -20,6 +20,7 @@ import type { AvailableFaults, Capability, Cluster, NodeGroup } from '../runtime
 import type { AwaitedState } from './awaited-state.ts';
 import { type Cued, withCues } from './cue.ts';
 import type { LinkTable } from './link-table.ts';
+import type { Tolerances } from './tolerance.ts';
 
 /** A kind of fault. Optional fields have defaults in `kinds/catalogue.ts`. */
 export interface FaultKind extends Importable {
@@ -35,7 +36,7 @@ export interface FaultKind extends Importable {
    * process that may have forgotten an element is excused for not showing it any more.
    */
   readonly forgets: Forgettable;
-  /** Whether its targets may stay damaged. Then, over the whole run, faults destroy data only on a minority. @default false */
+  /** Whether its targets may stay damaged. Then, over the whole run, faults destroy data only on as many nodes as the store tolerates. @default false */
   readonly leavesDamage?: boolean;
   /** By how much a timer that a node sets during the fault may fire late afterwards. For a clock fault, this needs `claims.expiry`. @default 0 */
   readonly delaysTimersMs?: (parameters: Parameters, forMs?: number) => number;
@@ -62,7 +63,7 @@ export interface FaultKind extends Importable {
   /** Throws `UNKNOWN_TARGET` if a parameter names a node or group that the cluster lacks. */
   readonly checkNames?: (parameters: Parameters, groups: readonly NodeGroup[], place?: Place) => void;
   /** Why a cluster of this size cannot have the fault; null when it can: `the partition bridge needs 3 nodes`. */
-  readonly impossible?: (request: FaultRequest, nodeCount: number) => string | null;
+  readonly impossible?: (request: FaultRequest, nodeCount: number, tolerates?: number) => string | null;
   /** For link faults: whether only links within the targeted group change, and none to other groups. @default false */
   readonly dividesGroup?: (parameters: Parameters) => boolean;
   /** Null when there is nothing to do to these targets; `whyNothing` then says why. */
@@ -161,6 +162,8 @@ export interface FaultContext {
   /** Whether the fault reacts to the store, and so must be in force before its next message arrives. @default false */
   readonly isUrgent?: boolean;
   readonly claims?: Omit<Claims, 'except'> | undefined;
+  /** How many nodes the store can lose. @default the largest minority of each group */
+  readonly tolerances?: Tolerances | undefined;
 }
 
 /** What any store can tell a fault. Each `on` method returns a function that removes its listener. */

@@ -20,6 +20,7 @@ import type { RoundName } from './rounds/rounds.ts';
 import { scheduleRounds } from './rounds/schedule.ts';
 import type { Draft, Step } from './rounds/script.ts';
 import { checkAim, scopesOf, soleGroup, whyNotIn } from './scope.ts';
+import type { Tolerances } from './tolerance.ts';
 import { usualFailoverLimitMs } from './until-failover.ts';
 
 /** Includes both bounds. */
@@ -79,13 +80,11 @@ export interface Swarm {
   readonly faults: readonly FaultStep[];
 }
 
-export interface ExpandOptions {
+export interface ExpandOptions extends Tolerances {
   readonly random: Random;
   readonly timeLimitMs: number;
   /** The nodes that faults may hit. */
   readonly nodes: readonly NodeName[];
-  /** @default one group of all nodes */
-  readonly groups?: readonly NodeGroup[] | undefined;
   /** Fault kinds of the user, which the nemesis may name. */
   readonly ownKinds?: readonly FaultKind[];
 }
@@ -245,7 +244,7 @@ function whyImpossible(step: FaultStep, options: ExpandOptions): string | null {
 
 function whyNotAnywhere(
   request: Pick<ScheduledFault, 'kind' | 'target' | 'group' | 'parameters'>,
-  { nodes, groups = [soleGroup(nodes)], ownKinds }: ExpandOptions,
+  { nodes, tolerates, groups = [soleGroup(nodes, tolerates)], ownKinds }: ExpandOptions,
 ): string | null {
   const kind = faultKind(request.kind, ownKinds);
   const reasons = scopesOf(request, groups).map(scope => whyNotIn(scope, { kind, request, nodeCount: nodes.length }));

@@ -8,6 +8,7 @@ import type { NodeName } from '../base/names.ts';
 import type { Cluster, ClusterGroup, NodeGroup } from '../runtime/cluster.ts';
 import type { FaultContext, FaultKind, FaultRequest } from './fault.ts';
 import { checkTarget, isWord, namesIn, targetSize } from './target.ts';
+import { toleranceOf } from './tolerance.ts';
 
 /** A target, and the group to which it is restricted. */
 export interface Aim {
@@ -16,8 +17,8 @@ export interface Aim {
 }
 
 /** The only group of a cluster whose nodes all have the same role. */
-export function soleGroup(nodes: readonly NodeName[]): NodeGroup {
-  return { name: 'nodes', nodes, clients: true, faults: true };
+export function soleGroup(nodes: readonly NodeName[], tolerates?: number): NodeGroup {
+  return { name: 'nodes', nodes, clients: true, faults: true, ...(tolerates !== undefined && { tolerates }) };
 }
 
 export function groupsIn({ groups, nodes, capabilities }: Cluster): readonly ClusterGroup[] {
@@ -93,6 +94,6 @@ export function whyNotIn(
   const hasOuterLinks = kind.holds === 'links' && nodes.length < nodeCount && !kind.dividesGroup?.(request.parameters);
   const why = hasOuterLinks
     ? kind.impossible?.({ ...request, target: nodes.slice(0, size).join(',') }, nodeCount)
-    : kind.impossible?.(request, nodes.length);
+    : kind.impossible?.(request, nodes.length, toleranceOf(nodes, { groups: scope }));
   return why ?? (kind.holds === 'clients' || size > 0 ? null : `the target ${target} selects no node`);
 }

@@ -14,11 +14,12 @@ import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import { countOf } from '../base/text.ts';
 import type { ProcessState } from '../runtime/cluster.ts';
+import { largestMinority } from './tolerance.ts';
 
 /** The target words and what they mean. A new one needs a colon, or it could be the name of a user's node. */
 export const targetWords = {
   one: 'one node, chosen by the seed',
-  minority: 'the largest strict minority, chosen by the seed',
+  minority: 'the largest strict minority, chosen by the seed; a fault that destroys data stays within `tolerates`',
   majority: 'the smallest majority, chosen by the seed',
   primaries: 'the leaders when the fault begins, or the last known ones; one node if there has been no leader',
   'last:elected':
@@ -102,10 +103,20 @@ export function onlyRunning({ targets, note }: Targets, states: ReadonlyMap<Node
 /** How many nodes the target selects in a cluster of this size. At least so many for `random` and `primaries`. */
 export function targetSize(target: string, nodeCount: number): number {
   if (!isWord(target)) return splitNames(target).length;
-  if (target === 'minority') return Math.max(0, Math.ceil(nodeCount / 2) - 1);
+  if (target === 'minority') return largestMinority(nodeCount);
   if (target === 'majority') return Math.floor(nodeCount / 2) + 1;
   if (aimsAtFollower(target)) return nodeCount > 1 ? 1 : 0;
   return target === 'all' ? nodeCount : Math.min(1, nodeCount);
+}
+
+/** Why the target may not lose its data, or null. `minority` shrinks to what the store tolerates. */
+export function whyNotExpendable(
+  target: string,
+  nodeCount: number,
+  tolerates = largestMinority(nodeCount),
+): string | null {
+  if ((target === 'minority' ? 1 : targetSize(target, nodeCount)) <= tolerates) return null;
+  return `${target} would destroy more data than the store can lose (tolerates: ${tolerates})`;
 }
 
 /** Throws `UNKNOWN_TARGET` unless the target is a word or names nodes of this cluster. */

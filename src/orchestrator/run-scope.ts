@@ -11,6 +11,7 @@ import { shellWord } from '../base/text.ts';
 import { familyOf } from '../fault/family.ts';
 import { sparesOf } from '../fault/founders.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
+import { isClaimedLoss } from '../fault/tolerance.ts';
 import type { Workload } from '../generator/workload.ts';
 import { actualKind, type FaultRecord } from '../history/event.ts';
 import type { FaultWindow } from '../history/history.ts';
@@ -42,9 +43,10 @@ export function scopeOf(
   // A fault may have struck before any spare had joined.
   const spares: readonly NodeName[] = orElse(() => sparesOf(plan, faults), []);
   const groups = plan.groups ?? [plan];
-  const isMinority = groups.every(
-    ({ nodes }) => 2 * nodes.filter(node => hit.has(node)).length < nodes.filter(node => !spares.includes(node)).length,
-  );
+  const isMinority = groups.every(({ nodes }) => {
+    const founders = nodes.filter(node => !spares.includes(node));
+    return isClaimedLoss(nodes.filter(node => hit.has(node)).length, founders, plan);
+  });
   return {
     system: describeSystem(plan),
     workload: plan.workload,

@@ -25,6 +25,7 @@ export const planFields = {
   system: { scope: 'cluster', replay: 'store' },
   nodes: { scope: 'cluster', replay: 'store' },
   groups: { scope: 'cluster', replay: 'store' },
+  tolerates: { scope: 'cluster', replay: 'store' },
   attach: { scope: 'cluster', replay: 'store' },
   imports: { scope: 'cluster', replay: 'store' },
   evidence: { scope: 'cluster', replay: 'store' },

@@ -34,6 +34,8 @@ export interface Plan extends DataAndLoad {
   readonly nodes: readonly NodeName[];
   /** All nodes by role, including those without clients. Omitted when the system declares no groups. */
   readonly groups?: readonly NodeGroup[];
+  /** That of `NodeGroup`, for a system without groups. */
+  readonly tolerates?: number;
   readonly workload: string;
   /** Set if a survey has found that the client of this other workload takes the operations unchanged. */
   readonly sentAs?: string;

@@ -388,6 +388,8 @@ export interface NodeGroup {
   readonly faults: boolean;
   /** Whether the nodes can be asked which of them leads. @default false */
   readonly reportsLeader?: boolean;
+  /** How many of the nodes can be lost while every key stays usable. @default the largest minority */
+  readonly tolerates?: number;
 }
 
 /** The groups as faults see them when only these nodes may be hit, as in a cluster that was already running. */

@@ -12,6 +12,7 @@ import { crashState } from '../../fault/kinds/crash-state.ts';
 import { replicasIn } from '../../fault/schedule.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import { targetSize } from '../../fault/target.ts';
+import { isClaimedLoss } from '../../fault/tolerance.ts';
 import { exceptionFor, isExcepted } from '../../verdict/claims.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
@@ -225,7 +226,7 @@ function discoveredMoves(directory: string, planned: PlannedRun): readonly Move[
 
 /** Whether a single injection stays inside the claims, while several could add up to a majority. */
 function isClaimedOnce(move: Move, { claims, base }: Subject): boolean {
-  const isMinority = 2 * targetSize(move.aim.target, base.plan.nodes.length) < base.plan.nodes.length;
+  const isMinority = isClaimedLoss(targetSize(move.aim.target, base.plan.nodes.length), base.plan.nodes, base.plan);
   return isExcepted(move, claims) && !isExcepted({ ...move, isMinority }, claims);
 }
 

@@ -1,7 +1,7 @@
 /** How the nodes of one group are checked and maintained. */
 import { withoutUndefined } from '../../base/json-object.ts';
 import type { GroupTraits } from '../../system/described/traits.ts';
-import { some, text, type Values } from '../schema/schema.ts';
+import { integer, some, text, type Values } from '../schema/schema.ts';
 import { type Field, invalidValue, memberOf } from '../yaml/field.ts';
 import type { TraitsContext } from './client.ts';
 import { maintenance, membership } from './maintenance.ts';
@@ -17,6 +17,9 @@ export const probeKeys = {
   }),
   formed: text.describe(
     'command that exits with 0 on the first node when the cluster works as a whole; awaited at startup and after healing',
+  ),
+  tolerates: integer(0, 98).describe(
+    'how many nodes can be lost while every key stays usable (default: the largest minority; docs/guides/docker.md#sharded-stores)',
   ),
 };
 
@@ -46,6 +49,7 @@ export function traitsOf(keys: Values<typeof traitKeys>, group: Field, context: 
     readyDeadlineMs: keys.ready?.within,
     setup: keys.setup,
     formed: keys.formed,
+    tolerates: keys.tolerates,
     membership: keys.membership,
     maintenance: keys.maintenance,
   });

@@ -138,6 +138,7 @@ const traits = {
   readyCommand: text,
   primaryCommand: text,
   formed: text,
+  tolerates: z.int().nonnegative().exactOptional(),
   maintenance: z
     .strictObject({
       tasks: z.record(z.string(), z.strictObject({ command: nodeCommand, log: words.exactOptional() })).exactOptional(),

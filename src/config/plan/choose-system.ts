@@ -1,6 +1,7 @@
 /**
  * Which system a request means, and what is run on it when nothing else was asked for.
  */
+import { present } from '../../base/assert.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { ofType } from '../../base/imports.ts';
 import type { Workload } from '../../generator/workload.ts';
@@ -9,7 +10,7 @@ import { isKnownByName } from '../../run/carried-out.ts';
 import type { Plan } from '../../run/plan.ts';
 import { descriptionOf, systemDefaults, systemFor } from '../systems.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
-import { declaredGroups, groupsOf } from '../../system/docker/groups.ts';
+import { declaredGroups, declaredTolerance, groupsOf } from '../../system/docker/groups.ts';
 import { completeStore, isStore } from '../../system/store.ts';
 import type { System, SystemDefaults } from '../../system/system.ts';
 import { splitCommand } from '../command.ts';
@@ -20,8 +21,8 @@ export interface ChosenSystem {
   readonly system: Plan['system'];
   readonly defaults: SystemDefaults;
   readonly inDocker: boolean;
-  /** All nodes by role, given those with clients. */
-  readonly groupsFor?: (nodes: Plan['nodes']) => Plan['groups'];
+  /** All nodes by role and how many can be lost, given those with clients. */
+  readonly layoutFor?: (nodes: Plan['nodes']) => Pick<Plan, 'groups' | 'tolerates'>;
   /** What the clients of this workload may rely on, as isolation levels; empty or left out when nothing is known. */
   readonly promises?: (workload: string) => readonly string[];
 }
@@ -71,7 +72,11 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
     },
     defaults: { ...(operationTimeoutMs === null ? {} : { operationTimeoutMs }), ...defaults },
     inDocker: !request.described?.choice.described.endpoints && !request.described?.choice.described.kubernetes,
-    groupsFor: nodes => declaredGroups(groupsOf(description, parsed, nodes)),
+    layoutFor(nodes) {
+      const all = groupsOf(description, parsed, nodes);
+      const groups = declaredGroups(all);
+      return groups ? { groups } : declaredTolerance(present(all[0]));
+    },
     promises: name => description.promises?.(parsed, name) ?? [],
   };
 }

@@ -52,14 +52,12 @@ export interface PlanRequest extends RunRequest {
  */
 export function makePlan(request: PlanRequest, stores?: readonly DockerDescription[]): Plan {
   if (request.plan !== undefined) return restoredPlan(loadPlan(request));
-  const { system, defaults, inDocker, promises, groupsFor } = chooseSystem(request, stores);
+  const { system, defaults, inDocker, promises, layoutFor } = chooseSystem(request, stores);
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
-  const groups = atPlace(request, 'described', () => groupsFor?.(nodes));
+  const layout = atPlace(request, 'described', () => layoutFor?.(nodes)) ?? {};
   const named = workloadFor(request, defaults.workload);
-  const ownWorkloads = ofType<Workload>('workload', request.parts);
-  const workload = atPlace(request, 'workload', () =>
-    typeof named === 'object' ? named : workloadByName(named, ownWorkloads),
-  );
+  const own = ofType<Workload>('workload', request.parts);
+  const workload = atPlace(request, 'workload', () => (typeof named === 'object' ? named : workloadByName(named, own)));
   const nemesis = request.nemesis?.length === 0 ? ['none'] : (request.nemesis ?? defaults.nemesis);
   const declared = declaredFaults(system);
   const ownKinds = [...declared.map(commandKind), ...(request.faults ?? []).filter(fault => typeof fault === 'object')];
@@ -67,13 +65,13 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
   const timeLimitMs = duration(request, 'timeLimit', usualTimeLimitMs(declared) * slower);
   const seed = request.seed ?? freshSeed();
   if (claims)
-    atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workloads: [workload, ...ownWorkloads] }));
+    atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workloads: [workload, ...own] }));
   const plan: Plan = {
     version: formatVersion,
     seed,
     system,
     nodes,
-    ...(groups && { groups }),
+    ...layout,
     workload: workload.name,
     ...thresholdsOf(request),
     ...(request.evidence && { evidence: request.evidence }),
@@ -82,12 +80,13 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
     nemesis,
     schedule: atPlace(request, 'nemesis', () => {
       const mayFail =
-        request.described?.faultsOn ?? groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? nodes;
+        request.described?.faultsOn ?? layout.groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? nodes;
       const faults = schedule({
         nemesis,
         seed,
         nodes: mayFail,
-        groups: groups && withFaultsOn(mayFail, groups),
+        groups: layout.groups && withFaultsOn(mayFail, layout.groups),
+        tolerates: layout.tolerates,
         timeLimitMs,
         ownKinds,
         declared,

@@ -73,9 +73,11 @@ const oneRun = {
         clients: z.boolean(),
         faults: z.boolean(),
         reportsLeader: z.boolean().exactOptional(),
+        tolerates: z.int().nonnegative().exactOptional(),
       }),
     )
     .exactOptional(),
+  tolerates: z.int().nonnegative().exactOptional(),
   workload: z.string(),
   sentAs: z.string().exactOptional(),
   checkers: names.exactOptional(),

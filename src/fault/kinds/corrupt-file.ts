@@ -12,7 +12,7 @@ import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
 import { chooseChange, damageModes, damageOrder, describeChange } from '../file-damage.ts';
 import { nodeFault } from '../node-fault.ts';
 import { killNode, revive } from '../node-state.ts';
-import { onlyMinority } from './wipe.ts';
+import { onlyTolerated } from './wipe.ts';
 
 const schema = z.strictObject({
   mode: z.enum(['any', ...damageModes]).default('any'),
@@ -44,7 +44,7 @@ export const corruptFile: FaultKind = {
   schema,
   needs: () => ['kill', 'damage'],
   trial: { parameters: { mode: 'flip' } },
-  ...onlyMinority,
+  ...onlyTolerated,
   prepare: (context, parameters) => corruption(context, schema.parse(parameters)),
 };
 

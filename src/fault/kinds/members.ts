@@ -10,7 +10,8 @@ import type { NodeName } from '../../base/names.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { deathOf, killNode, revive } from '../node-state.ts';
-import { targetSize } from '../target.ts';
+import { targetSize, whyNotExpendable } from '../target.ts';
+import { toleranceOf } from '../tolerance.ts';
 
 export const replaceMember: FaultKind = {
   name: 'replace-member',
@@ -20,15 +21,14 @@ export const replaceMember: FaultKind = {
   forgets: 'disk',
   needsFreshCluster: true,
   needs: () => ['kill', 'members'],
-  impossible: ({ target }, nodeCount) => {
+  impossible: ({ target }, nodeCount, tolerates) => {
     if (nodeCount < 3) return 'replacing a member needs 3 nodes';
-    return targetSize(target, nodeCount) > 1 ? 'only one member can be replaced at a time' : null;
+    if (targetSize(target, nodeCount) > 1) return 'only one member can be replaced at a time';
+    return whyNotExpendable(target, nodeCount, tolerates);
   },
   whyNothing: 'more than one node is targeted, but only one member can be replaced at a time',
   prepare: context => (context.targets.length > 1 ? null : replacement(context)),
 };
-
-const onlyMinority = 'only a minority of the members can leave, which needs 3 nodes';
 
 export const resize: FaultKind = {
   ...replaceMember,
@@ -36,16 +36,17 @@ export const resize: FaultKind = {
   summary: 'shrinks the cluster one member at a time, and grows it again with new, empty members',
   audit: { family: 'maintenance', rank: 3 },
   defaultTarget: () => 'minority',
-  impossible: ({ target }, nodeCount) =>
-    nodeCount < 3 || 2 * targetSize(target, nodeCount) >= nodeCount ? onlyMinority : null,
-  whyNothing: onlyMinority,
+  impossible: ({ target }, nodeCount, tolerates) =>
+    nodeCount < 3 ? 'resizing needs 3 nodes' : whyNotExpendable(target, nodeCount, tolerates),
+  whyNothing: 'the store cannot lose so many members',
   prepare: resizing,
 };
 
 function resizing(context: FaultContext): Fault | null {
   const { targets, scope, cluster } = context;
-  const size = (scope?.flat() ?? cluster.nodes).length;
-  if (2 * targets.length >= size) return null;
+  const members = scope?.flat() ?? cluster.nodes.map(({ name }) => name);
+  const size = members.length;
+  if (targets.length > toleranceOf(members, context.tolerances)) return null;
   const begun: Fault[] = [];
   let isOver = false;
   return {

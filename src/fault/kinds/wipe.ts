@@ -1,8 +1,8 @@
 /**
  * Kills nodes and deletes all their data, as when a disk is lost; they start again from nothing.
  *
- * A majority is never wiped: that would destroy acknowledged data by our own hand, and no system could survive it. How it
- * can mislead: two such faults in a row, on different nodes, lose a majority too if the first node has not caught up. And a
+ * No more nodes are wiped than the store tolerates: that would destroy acknowledged data by our own hand. How it
+ * can mislead: two such faults in a row, on different nodes, lose too much if the first node has not caught up. And a
  * system may not promise to take back a node that has forgotten its vote.
  */
 import { present } from '../../base/assert.ts';
@@ -11,19 +11,17 @@ import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { deathOf, killNode, revive } from '../node-state.ts';
 import { scopeOf } from '../scope.ts';
-import { targetSize } from '../target.ts';
+import { whyNotExpendable } from '../target.ts';
+import { toleranceOf } from '../tolerance.ts';
 
 /** Target words that may stand for a majority. */
 const tooMany: readonly string[] = ['majority', 'all', 'random'];
 
-/** Rejects plans that would destroy data on more than a minority. */
-export const onlyMinority: Pick<FaultKind, 'contradiction' | 'impossible'> = {
+/** Rejects plans that would destroy data on more nodes than the store tolerates. */
+export const onlyTolerated: Pick<FaultKind, 'contradiction' | 'impossible'> = {
   contradiction: ({ target }) =>
     tooMany.includes(target) ? `${target} may be a majority, and no system survives the loss of its data` : null,
-  impossible: ({ target }, nodeCount) =>
-    isMinority(targetSize(target, nodeCount), nodeCount)
-      ? null
-      : `${target} is not a minority, and no system survives the loss of a majority's data`,
+  impossible: ({ target }, nodeCount, tolerates) => whyNotExpendable(target, nodeCount, tolerates),
 };
 
 export const wipe: FaultKind = {
@@ -33,19 +31,15 @@ export const wipe: FaultKind = {
   forgets: 'disk',
   needsFreshCluster: true,
   needs: () => ['kill', 'wipe'],
-  ...onlyMinority,
-  whyNothing: 'the targets are not a minority, and only a minority may lose its data',
+  ...onlyTolerated,
+  whyNothing: 'the store cannot lose the data of so many nodes',
   prepare(context) {
-    const survives = scopeOf(context).every(group =>
-      isMinority(group.filter(node => context.targets.includes(node)).length, group.length),
+    const survives = scopeOf(context).every(
+      group => group.filter(node => context.targets.includes(node)).length <= toleranceOf(group, context.tolerances),
     );
     return survives ? wipeFault(context) : null;
   },
 };
-
-function isMinority(size: number, nodeCount: number): boolean {
-  return size * 2 < nodeCount;
-}
 
 function wipeFault(context: FaultContext): Fault {
   const { processes } = context.cluster;

@@ -114,6 +114,6 @@ export function whyImpossible({ kind, aim, forMs }: Move, { plan, faults }: Plan
   );
   const steps = [{ ...aim, kind, forMs, parameters: Object.fromEntries(ranges) }];
   const nodes = plan.groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? plan.nodes;
-  const options = { nodes, groups: plan.groups, random: Random.fromSeed(0), timeLimitMs: 2, ownKinds: faults };
+  const options = { ...plan, nodes, random: Random.fromSeed(0), timeLimitMs: 2, ownKinds: faults };
   return rejectionOf(() => scheduleOf({ name: kind, hypothesis: '', body: { type: 'steps', steps } }, options));
 }

@@ -166,6 +166,7 @@ function fewerNodes({ plan, faults }: PlannedRun): readonly PlanStep[] {
   const isFixed =
     plan.attach !== undefined ||
     plan.groups !== undefined ||
+    plan.tolerates !== undefined ||
     ('described' in plan.system && describedNodes(plan.system.described) !== null);
   const fits = (fault: ScheduledFault, count: number): boolean =>
     faultKind(fault.kind, faults).impossible(fault, count) === null &&

@@ -53,6 +53,7 @@ export class SharedFaults {
     try {
       this.nemesis = new RunningNemesis({
         schedule: plan.schedule,
+        tolerances: plan,
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         // If the store is only slow, an audit goes on with its next episode. A run has no other, so it waits until its end.

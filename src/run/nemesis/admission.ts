@@ -25,7 +25,7 @@ import { eligibleScopes, leaderCandidates } from './scopes.ts';
 import type { StoreWatch } from './store-watch.ts';
 
 /** What the system cannot tell about its leader is left out. */
-export interface AdmissionOptions extends Leadership, Pick<FaultContext, 'claims'> {
+export interface AdmissionOptions extends Leadership, Pick<FaultContext, 'claims' | 'tolerances'> {
   readonly cluster: Cluster;
   /** The times count from the start of the nemesis. */
   readonly schedule: readonly ScheduledFault[];
@@ -70,7 +70,10 @@ export class Admission {
   constructor(options: AdmissionOptions) {
     this.options = options;
     this.nodes = options.cluster.nodes.map(node => node.name);
-    this.budget = new DamageBudget(options.schedule.map(({ kind }) => faultKind(kind, options.ownKinds)));
+    this.budget = new DamageBudget(
+      options.schedule.map(({ kind }) => faultKind(kind, options.ownKinds)),
+      options.tolerances,
+    );
     this.hasAnswered = options.answered === undefined;
     void options.answered?.then(() => {
       this.hasAnswered = true;
@@ -225,6 +228,7 @@ export class Admission {
           scope,
           random: random.fork('fault'),
           claims: this.options.claims,
+          tolerances: this.options.tolerances,
         },
         parameters,
       ),

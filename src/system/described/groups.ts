@@ -54,6 +54,7 @@ export function groupDescription(group: DescribedGroup, surroundings: GroupSurro
       roleDeadlineMs: roleCommandMs,
     }),
     ...(setup && { setup }),
+    ...(group.tolerates !== undefined && { tolerates: group.tolerates }),
     ...(formed !== undefined && { formed: context => failureOf(formed, context) }),
     ...(membership && { membership: commandMembership(membership) }),
     ...(group.maintenance && { maintenance: commandMaintenance(group.maintenance) }),

@@ -9,7 +9,7 @@ import type { DescribedReady } from './ready.ts';
 export type PortsByNode = Readonly<Record<NodeName, readonly number[]>>;
 
 /** A system without groups has these itself. */
-export interface GroupTraits {
+export interface GroupTraits extends Pick<NodeGroup, 'tolerates'> {
   /** They replace the client's ports, in order. */
   readonly nodePorts?: PortsByNode;
   /** The same, from the compose file. They are used only by a node that does not listen on the client's ports. */

@@ -3,9 +3,11 @@
  * no groups has one.
  */
 import { present } from '../../base/assert.ts';
+import { OrdealError } from '../../base/errors.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import { soleGroup } from '../../fault/scope.ts';
+import { largestMinority } from '../../fault/tolerance.ts';
 import type { NodeGroup } from '../../runtime/cluster.ts';
 import type { DockerDescription, GroupDescription, ProbeContext } from './description.ts';
 import type { Maintenance } from './maintenance.ts';
@@ -24,7 +26,13 @@ export function groupsOf(
   const inherited = {
     ports: () => description.ports,
     ready: (context: ProbeContext) => description.ready(context),
-    ...withoutUndefined({ role, clientTellsRole, setup, membership }),
+    ...withoutUndefined({
+      role,
+      clientTellsRole,
+      setup,
+      membership,
+      tolerates: description.tolerates?.(nodes.length, settings),
+    }),
   };
   const groups: readonly GroupDescription[] = description.groups?.(nodes, settings) ?? [soleGroup(nodes)];
   return groups.map(group =>
@@ -48,6 +56,16 @@ export function declaredGroups(groups: readonly GroupDescription[]): readonly No
   if (groups.every(({ name, faults }) => faults && name === soleGroup([]).name)) return undefined;
   return groups.map(group => {
     const { name, nodes, clients, faults } = group;
-    return { name, nodes, clients, faults, reportsLeader: reportsLeader(group) };
+    return { name, nodes, clients, faults, reportsLeader: reportsLeader(group), ...declaredTolerance(group) };
+  });
+}
+
+/** Plans omit the default. */
+export function declaredTolerance({ nodes, tolerates }: NodeGroup): Pick<NodeGroup, 'tolerates'> {
+  if (tolerates === undefined || tolerates === largestMinority(nodes.length)) return {};
+  if (tolerates < nodes.length) return { tolerates };
+  throw new OrdealError(`tolerates is ${tolerates}, which leaves none of ${nodes.join(', ')}`, {
+    code: 'INVALID_CONFIGURATION',
+    hint: `set it to at most ${nodes.length - 1}, or run more nodes`,
   });
 }
