@@ -42,6 +42,11 @@ export interface FaultKind extends Importable {
   readonly delaysTimersMs?: (parameters: Parameters, forMs?: number) => number;
   /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
   readonly addsMember?: boolean;
+  /**
+   * Whether it changes members or moves shards. If its `begin` or `end` fails, the outcome is unknown: the fault stays pending, and
+   * `end` is repeated, last after healing. It overlaps no other such fault, upgrade or loss of data. @default false
+   */
+  readonly changesTopology?: boolean;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */
   readonly judgedBy?: string;
   /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves no further run. @default false */

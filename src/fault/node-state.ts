@@ -66,11 +66,12 @@ export async function killNode(processes: ProcessControl, node: NodeName): Promi
   if (status !== 'dead') throw new Error(`still ${status} as pid ${pid} after SIGKILL`);
 }
 
-/** Starts the node if it is dead, waits until it is ready, and rejects when it does not run afterwards, unless it is damaged. */
+/** Starts the node if it is dead, waits until it is ready, and rejects when it does not run afterwards, unless it is damaged or absent. */
 export async function revive(processes: ProcessControl, node: NodeName, order?: StartOrder): Promise<void> {
   await processes.start(node, order);
   const state = await processes.inspect(node);
-  if (state.status !== 'running' && !isStoppedByDamage(state)) throw wrongStatus(state.status, 'after its restart');
+  if (state.status !== 'running' && !isStoppedByDamage(state) && !state.isAbsent)
+    throw wrongStatus(state.status, 'after its restart');
 }
 
 /** A node with damaged files may exit at any time. */
@@ -80,8 +81,8 @@ export function isStoppedByDamage(state: ProcessState | undefined): boolean {
 
 /** At the end of a fault that must not have killed the node. */
 export async function requireRunning(processes: ProcessControl, node: NodeName): Promise<void> {
-  const { status } = await processes.inspect(node);
-  if (status !== 'running') throw wrongStatus(status, 'at the end of a fault that kills no process');
+  const { status, isAbsent } = await processes.inspect(node);
+  if (status !== 'running' && !isAbsent) throw wrongStatus(status, 'at the end of a fault that kills no process');
 }
 
 /** A signal takes a moment to arrive, so this looks again until the process is in the wanted state, or for a second. */

@@ -1,9 +1,8 @@
 /** Spares have no clients until they run, and all of them are members before the final reads. */
 import type { NodeName } from '../base/names.ts';
 import { withDeadline } from '../base/time.ts';
-import { isNotReady } from '../fault/node-state.ts';
-import type { RunFacts } from './facts.ts';
 import { endDeadlineMs } from './nemesis/heal.ts';
+import { stillPending } from './nemesis/pending.ts';
 import type { Stage } from './stage.ts';
 
 export function takesClients({ open }: Pick<Stage, 'open'>, node: NodeName): boolean {
@@ -11,12 +10,12 @@ export function takesClients({ open }: Pick<Stage, 'open'>, node: NodeName): boo
   return state === undefined || state === 'serving';
 }
 
-/** For a healed cluster: lets the spares join that no fault has added. Stops at the first that cannot. Never rejects. */
+/** For a healed cluster: lets the spares join that no fault has added. Describes the first that cannot. Never rejects. */
 export async function joinSpares({
   open: { cluster },
   clock,
   signal,
-}: Pick<Stage, 'open' | 'clock' | 'signal'>): Promise<Required<Pick<RunFacts, 'errors' | 'notReady'>>> {
+}: Pick<Stage, 'open' | 'clock' | 'signal'>): Promise<readonly string[]> {
   const { spares } = cluster;
   for (const node of spares?.pending.keys() ?? []) {
     const limit = { clock, signal, deadlineMs: endDeadlineMs(cluster, 2), what: `the joining of ${node}` };
@@ -24,10 +23,8 @@ export async function joinSpares({
       signal.throwIfAborted();
       await withDeadline(limit, async () => await spares?.join(node));
     } catch (error) {
-      if (signal.aborted) break;
-      const sentences = [`${node} could not join after healing: ${(error as Error).message}`];
-      return isNotReady(error) ? { errors: [], notReady: sentences } : { errors: sentences, notReady: [] };
+      return signal.aborted ? [] : [stillPending(limit.what, error as Error)];
     }
   }
-  return { errors: [], notReady: [] };
+  return [];
 }

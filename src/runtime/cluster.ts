@@ -174,6 +174,8 @@ export interface ProcessState {
   readonly pid: number | null;
   /** Its files were damaged. Its death is then no crash, and `start` resolves even if it does not get ready. */
   readonly isDamaged?: true;
+  /** It is leaving the store's cluster, or has not joined it completely. It may then be dead, even after `start`. */
+  readonly isAbsent?: true;
 }
 
 /** An exit that no panic, abort or signal caused. */
@@ -311,14 +313,15 @@ export interface VersionControl {
   image(node: NodeName): Promise<{ readonly name: string; readonly digest: string }>;
 }
 
-/** Who belongs to the store's cluster, as the other nodes see it. */
+/** Who belongs to the store's cluster. A change that rejects may still take effect, so it must be repeated until it resolves. */
 export interface MemberControl {
+  /** The view of one other node, which may be stale. */
   has(node: NodeName): Promise<boolean>;
-  /** The node is no member any more, as after an operator's command. It may be shut down for that. Its data stays. */
+  /** Resolves when all remaining members agree that the node has left. It may be shut down for that. Its data stays. */
   remove(node: NodeName): Promise<void>;
-  /** The node is a new member when it starts again. It must be dead and without data. */
+  /** The node is a new member when it starts again. At the first call, it must be dead and without data. */
   add(node: NodeName): Promise<void>;
-  /** The node, which runs, gets the replicas that it lacks. Rejects with `NODE_NOT_READY` when they do not catch up. Idempotent. */
+  /** The node, which runs, gets the replicas that it lacks, and all members list it. Rejects with `NODE_NOT_READY` when they do not catch up. */
   replicate(node: NodeName): Promise<void>;
 }
 

@@ -16,7 +16,7 @@ export interface SpareControl {
   readonly pending: ReadonlyMap<NodeName, SpareState>;
   /** Whether the store has accepted the spare, and did not list it before. */
   wasAdded(node: NodeName): boolean;
-  /** Adds the spare, starts it and waits for its replicas. After a rejection, another call continues from the failed step. */
+  /** Adds the spare, starts it and waits for its replicas. After a rejection, another call repeats the steps. */
   join(node: NodeName): Promise<void>;
 }
 
@@ -37,7 +37,8 @@ export function spareControl(spares: readonly NodeName[], { membership, processe
     if (!pending.has(node)) return;
     if (pending.get(node) === 'waiting' && (await membership.has(node))) admitted.set(node, 'listed already');
     pending.set(node, 'joining');
-    if (!admitted.has(node)) {
+    // The node that accepted it before may have been isolated.
+    if (admitted.get(node) !== 'listed already') {
       await membership.add(node);
       admitted.set(node, 'added');
     }

@@ -517,6 +517,7 @@ export class FakeCluster implements Cluster {
       },
       add: async node => {
         await this.before('add member', node);
+        if (!this.removed.has(node)) return;
         if (this.state(node).status !== 'dead') throw new Error(`${node} is not dead`);
         if (this.entries.get(node) !== 0) throw new Error(`${node} has data`);
         this.removed.delete(node);

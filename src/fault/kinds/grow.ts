@@ -3,11 +3,11 @@
  *
  * The schedule decides which nodes are spares (`fault/founders.ts`), and they join in order.
  *
- * How it can mislead: a store may refuse a new member while other faults last. The spare then joins with the next such fault, or
- * after healing.
+ * How it can mislead: a store may refuse a new member while other faults last. The request may still arrive, so the end
+ * repeats it.
  */
 import { present } from '../../base/assert.ts';
-import type { Fault, FaultContext, FaultKind } from '../fault.ts';
+import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
 
 export const fewestFounders = 3;
 
@@ -18,6 +18,7 @@ export const grow: FaultKind = {
   holds: 'process',
   forgets: 'nothing',
   addsMember: true,
+  changesTopology: true,
   needsFreshCluster: true,
   needs: () => ['members', 'spares'],
   contradiction: ({ target }) => (target === 'one' ? null : 'grow adds the next spare, so its target must be one'),
@@ -36,7 +37,12 @@ function growth({ cluster, targets }: FaultContext): Fault | null {
   const { spares, readyDeadlineMs = 0 } = cluster;
   const node = present(targets[0]);
   if (!spares?.pending.has(node)) return null;
-  const membership = present(cluster.membership, 'the cluster has the capability members');
+  const effect = async (): Promise<Effect> => {
+    if (spares.pending.has(node)) return { tookEffect: false, evidence: `${node}: has not joined yet` };
+    return spares.wasAdded(node)
+      ? { tookEffect: true, evidence: `${node}: not listed before, now a member` }
+      : { tookEffect: false, evidence: `${node}: the founders listed it as a member before it was added` };
+  };
   return {
     description: `${node} joins`,
     targets: [node],
@@ -44,17 +50,8 @@ function growth({ cluster, targets }: FaultContext): Fault | null {
     patienceMs: patienceMs + 2 * readyDeadlineMs,
     restartsAtEnd: 2,
     begin: () => spares.join(node),
-    async effect() {
-      if (!spares.wasAdded(node))
-        return { tookEffect: false, evidence: `${node}: the founders listed it as a member before it was added` };
-      const [isMember, { status, pid }] = await Promise.all([membership.has(node), cluster.processes.inspect(node)]);
-      const listed = isMember ? 'not listed before, now a member' : 'still not listed as a member';
-      const process = status === 'running' ? `runs as pid ${pid}` : status;
-      return { tookEffect: isMember && status === 'running', evidence: `${node}: ${listed}, ${process}` };
-    },
-    async end() {
-      // A member that does not run weakens the cluster.
-      if (spares.wasAdded(node)) await spares.join(node);
-    },
+    effect,
+    end: () => spares.join(node),
+    effectAfterEnd: effect,
   };
 }

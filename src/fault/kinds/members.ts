@@ -4,12 +4,16 @@
  *
  * Meanwhile the cluster and its majority are smaller. Members leave and join strictly one at a time, because consensus protocols
  * promise nothing for larger steps.
+ *
+ * How it can mislead: a removal that failed may still take effect. So it is never rolled back, and the node keeps its data until
+ * the end has repeated it with success.
  */
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
-import type { Fault, FaultContext, FaultKind } from '../fault.ts';
-import { nodeFault } from '../node-fault.ts';
-import { deathOf, killNode, revive } from '../node-state.ts';
+import { turns } from '../../base/turns.ts';
+import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
+import { effectOnAll } from '../node-fault.ts';
+import { killNode, revive } from '../node-state.ts';
 import { targetSize, whyNotExpendable } from '../target.ts';
 import { toleranceOf } from '../tolerance.ts';
 
@@ -19,6 +23,7 @@ export const replaceMember: FaultKind = {
   audit: { family: 'maintenance', variants: [{ target: 'primaries' }, { target: 'followers' }] },
   holds: 'disk',
   forgets: 'disk',
+  changesTopology: true,
   needsFreshCluster: true,
   needs: () => ['kill', 'members'],
   impossible: ({ target }, nodeCount, tolerates) => {
@@ -47,81 +52,73 @@ function resizing(context: FaultContext): Fault | null {
   const members = scope?.flat() ?? cluster.nodes.map(({ name }) => name);
   const size = members.length;
   if (targets.length > toleranceOf(members, context.tolerances)) return null;
-  const begun: Fault[] = [];
-  let isOver = false;
-  return {
-    description: `from ${size} to ${size - targets.length} members and back, without ${targets.join(' ')}`,
-    targets,
-    patienceMs: targets.length * (patienceMs + (cluster.readyDeadlineMs ?? 0)),
-    restartsAtEnd: 2 * targets.length,
-    async begin() {
-      for (const node of targets) {
-        if (isOver) return;
-        const step = replacement({ ...context, targets: [node] });
-        begun.push(step);
-        // If a later member cannot leave, the cluster has still shrunk, and the evidence shows how far.
-        const failure = await step.begin().then(
-          () => null,
-          (error: Error) => error,
-        );
-        if (failure && begun.length === 1) throw failure;
-        if (failure) return;
-      }
-    },
-    async effect() {
-      const effects = await Promise.all(begun.map(step => step.effect()));
-      return {
-        tookEffect: effects.some(({ tookEffect }) => tookEffect),
-        evidence: effects.map(({ evidence }) => evidence).join('; '),
-      };
-    },
-    async end() {
-      isOver = true;
-      // In reverse, so that an unfinished removal is settled before anything else changes.
-      for (const step of begun.toReversed()) await step.end();
-    },
-  };
+  const description = `from ${size} to ${size - targets.length} members and back, without ${targets.join(' ')}`;
+  return { ...replacement(context), description };
 }
 
 /** Stores refuse a change of members for some seconds after the last one. Moving replicas may take as long as a start. */
 const patienceMs = 20_000;
 
-function replacement(context: FaultContext): Fault {
-  const { processes, readyDeadlineMs = 0 } = context.cluster;
-  const disks = present(context.cluster.disks, 'a cluster with the capability members has disks');
-  const membership = present(context.cluster.membership, 'the cluster has the capability members');
-  const removals = new Map<NodeName, Promise<boolean>>();
-  /** The end is tried again when a node did not get ready. By then, the others may rely on its data. */
-  const joined = new Set<NodeName>();
-  return nodeFault({
-    context,
-    patienceMs: patienceMs + readyDeadlineMs,
-    // The new member gets the time of one start to get ready, and that of another for its replicas.
-    restartsAtEnd: 2,
-    async strike(node, isOver) {
-      const removal = membership.remove(node).then(() => true);
-      removals.set(node, removal);
-      await removal;
-      // The node may be joining again already.
-      if (!isOver()) await killNode(processes, node);
+/** How far a node has come. */
+const stages = {
+  leaving: 'its removal is pending',
+  removed: 'no longer a member',
+  wiped: 'removed and wiped, but not a member again',
+  joined: 'removed, wiped, and a member again',
+} as const;
+
+function replacement({ cluster, targets }: FaultContext): Fault {
+  const { processes, readyDeadlineMs = 0 } = cluster;
+  const disks = present(cluster.disks, 'a cluster with the capability members has disks');
+  const membership = present(cluster.membership, 'the cluster has the capability members');
+  const reached = new Map<NodeName, keyof typeof stages>();
+  /** A step that was given up on may still be at work. */
+  const inTurn = turns();
+  let isOver = false;
+
+  async function leave(node: NodeName): Promise<void> {
+    reached.set(node, 'leaving');
+    await membership.remove(node);
+    await killNode(processes, node);
+    reached.set(node, 'removed');
+  }
+  async function rejoin(node: NodeName): Promise<void> {
+    if (reached.get(node) === 'leaving') await leave(node);
+    if (reached.get(node) === 'joined') return;
+    // Only once: later, the others may rely on its data.
+    if (reached.get(node) === 'removed') {
+      await killNode(processes, node);
+      await disks.wipe(node);
+      reached.set(node, 'wiped');
+    }
+    await membership.add(node);
+    await revive(processes, node);
+    await membership.replicate(node);
+    reached.set(node, 'joined');
+  }
+  const effect = (): Promise<Effect> =>
+    effectOnAll([...reached.keys()], node => {
+      const stage = present(reached.get(node));
+      return { tookEffect: stage !== 'leaving', evidence: stages[stage] };
+    });
+  return {
+    description: targets.join(' '),
+    targets,
+    patienceMs: targets.length * (patienceMs + readyDeadlineMs),
+    // A new member gets the time of one start to get ready, and that of another for its replicas.
+    restartsAtEnd: 2 * targets.length,
+    begin: () =>
+      inTurn(async () => {
+        for (const node of targets) if (!isOver) await leave(node);
+      }),
+    effect,
+    end() {
+      isOver = true;
+      // In reverse, so that a pending removal is settled before anything else changes.
+      return inTurn(async () => {
+        for (const node of [...reached.keys()].toReversed()) await rejoin(node);
+      });
     },
-    async measure(node, process) {
-      const isMember = await membership.has(node);
-      const member = isMember ? 'still a member' : 'no longer a member';
-      return { tookEffect: !isMember, evidence: `${member}, ${deathOf(process).evidence}` };
-    },
-    async undo(node) {
-      const isRemoved = await removals.get(node)?.catch(() => false);
-      // A node that was cut off may still count it as a member.
-      if (!joined.has(node) && (isRemoved || !(await membership.has(node)))) {
-        await killNode(processes, node);
-        await disks.wipe(node);
-        await membership.add(node);
-      }
-      joined.add(node);
-      await revive(processes, node);
-      // A removal that failed may have taken its replicas, too.
-      await membership.replicate(node);
-    },
-  });
+    effectAfterEnd: effect,
+  };
 }

@@ -111,8 +111,8 @@ function pauseFault(context: FaultContext, isMainOnly: boolean): Fault {
   /** Rejects when the process gets into another state. */
   const require = async (node: NodeName, wanted: ProcessState['status'], after: string): Promise<void> => {
     const inspect = (): Promise<ProcessState> => processes.inspect(node);
-    const { status } = await awaitStatus({ clock, inspect }, now => now === wanted || now === 'dead');
-    if (status !== wanted) throw wrongStatus(status, `after ${after}`);
+    const { status, isAbsent } = await awaitStatus({ clock, inspect }, now => now === wanted || now === 'dead');
+    if (status !== wanted && !isAbsent) throw wrongStatus(status, `after ${after}`);
   };
   return nodeFault({
     context,

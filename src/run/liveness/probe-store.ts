@@ -1,12 +1,14 @@
 /** The liveness probe of runs and simulations: the store must accept a new write and show it, and still accept earlier kinds of writes. */
 import { type EarlierWrites, probeEarlierWrites } from '../../generator/earlier-writes.ts';
-import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
+import { offerWrite, type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import type { PhaseName } from '../../history/event.ts';
 import { type LivenessMode, type LivenessRecord, noObservations } from '../../history/liveness.ts';
 
 export interface ProbeStoreOptions {
   readonly mode: LivenessMode | undefined;
   readonly isHealed: boolean;
+  /** See `Healing`. The probe can then fail, but not pass. @default false */
+  readonly isOnlyUnsettled?: boolean;
   readonly readFunctions: readonly string[];
   readonly recorder: { phase(name: PhaseName): unknown };
   /** Called only if the store is to be probed. Returns null if no write ever succeeded. */
@@ -36,15 +38,20 @@ export async function probeStore(options: ProbeStoreOptions): Promise<ProbedStor
   });
   options.recorder.phase('liveness');
   if (options.mode === 'waived') return notProbed('waived');
-  if (!options.isHealed) return notProbed('not-healed');
+  if (!options.isHealed && !options.isOnlyUnsettled) return notProbed('not-healed');
   const prepared = await options.prepare();
   if (prepared === null) return notProbed('never-wrote');
 
   const { options: probing, earlierWrites } = prepared;
   const record = await check(async () => {
+    if (!options.isHealed) {
+      const { writes } = await offerWrite(probing);
+      return { status: 'probed', readFunctions, visibility: 'none', serving: [], writes, checks: [] };
+    }
     const observations = await runProbe(probing);
     const repeated = earlierWrites ? await probeEarlierWrites(probing, observations, earlierWrites) : {};
     return { status: 'probed', readFunctions, ...observations, ...repeated };
   });
-  return { record, probing };
+  const provesNothing = !options.isHealed && record.writes.some(({ result }) => result === 'ok');
+  return provesNothing ? notProbed('not-healed') : { record, probing };
 }

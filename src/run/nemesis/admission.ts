@@ -20,6 +20,7 @@ import { amongMembers, type MemberScope } from './among-members.ts';
 import { DamageBudget } from './damage-budget.ts';
 import { deadlines } from './heal.ts';
 import { type ActiveFault, changesNodes, inTheWay, nameOf, takesDown } from './overlap.ts';
+import { conflicts } from './pending.ts';
 import type { ScheduleTime } from './schedule-time.ts';
 import { eligibleScopes, leaderCandidates } from './scopes.ts';
 import type { StoreWatch } from './store-watch.ts';
@@ -138,7 +139,10 @@ export class Admission {
     if (signal.aborted) return overBefore;
     if (this.isQuiet) return 'a test had requested a fault-free period';
     if (time.nowMs() > latestMs) return 'it could not start on time';
-    const other = inTheWay({ planned, holds: kind.holds }, [...this.active.values()]);
+    const active = [...this.active.values()];
+    const other =
+      inTheWay({ planned, holds: kind.holds }, active) ??
+      active.find(each => conflicts([planned, each.planned], this.options.ownKinds));
     if (other) return `${nameOf(other.planned, other.nodes)} was not over yet`;
     return this.choose({ planned, kind, primaries, states });
   }

@@ -19,6 +19,8 @@ export interface HealOptions {
   readonly links: LinkTable;
   /** For each node what faults have changed, or tried to change. */
   readonly touched: ReadonlyMap<NodeName, ReadonlySet<FaultKind['holds']>>;
+  /** The nodes of pending changes, which are started when those are settled. @default none */
+  readonly pending?: readonly NodeName[];
   readonly clock: Clock;
 }
 
@@ -154,7 +156,7 @@ async function giveBack(node: NodeName, options: HealOptions): Promise<readonly 
 async function startAgain(node: NodeName, options: HealOptions, { errors, notReady }: Failures): Promise<boolean> {
   const { processes, spares } = options.cluster;
   // A spare is started when it joins; see `run/spares.ts`.
-  if (spares?.pending.has(node)) return true;
+  if (spares?.pending.has(node) || options.pending?.includes(node)) return true;
   const ask = within(options, deadlines.askMs, `state of ${node}`);
   const inspect = (): Promise<ProcessState> => processes.inspect(node);
   try {

@@ -37,6 +37,7 @@ import { type FailoverOptions, Failovers } from './failovers.ts';
 import { deadlines, endDeadlineMs, healCluster, isHealed, unhealed } from './heal.ts';
 import type { LedgerLine } from './ledger.ts';
 import { changesNodes, nameOf, takesDown } from './overlap.ts';
+import { type PendingChange, settleChanges } from './pending.ts';
 import { ScheduleTime } from './schedule-time.ts';
 import { StoreWatch } from './store-watch.ts';
 
@@ -72,6 +73,8 @@ export class RunningNemesis implements AsyncDisposable {
   readonly aboutDeadNodes = new Set<string>();
   /** Nodes that were started again after a fault and did not get ready, in sentences: that is not ours to undo. */
   readonly notReady: string[] = [];
+  /** Changes of members or shards that stayed pending, in sentences. Complete after `heal`. */
+  readonly unsettled: string[] = [];
   readonly skipped: SkippedFault[] = [];
   /** See `Effect.parameters`. By the id of the fault. */
   readonly chosen = new Map<number, Parameters>();
@@ -88,6 +91,7 @@ export class RunningNemesis implements AsyncDisposable {
   /** For each node what faults have changed, or tried to change. */
   private readonly touched = new Map<NodeName, ReadonlySet<FaultKind['holds']>>();
   private readonly open = new Map<number, OpenFault>();
+  private readonly pending = new Map<number, PendingChange>();
   /** For each fault that has begun: resolves when it is over. */
   private readonly ends: Promise<void>[] = [];
   /** By id, the faults whose time has come. */
@@ -147,6 +151,10 @@ export class RunningNemesis implements AsyncDisposable {
     );
   }
 
+  isMovingShards(): boolean {
+    return [...this.open.values()].some(({ holds }) => holds === 'shards');
+  }
+
   /** Aborted when the schedule reaches this time, or when the nemesis stops. */
   signalAt(timeMs: number): AbortSignal {
     const reached = new AbortController();
@@ -188,14 +196,17 @@ export class RunningNemesis implements AsyncDisposable {
     this.finished.abort();
     await this.done;
     const { cluster, clock } = this.options;
-    const healing = await healCluster({ cluster, clock, links: this.links, touched: this.touched });
+    const changes = [...this.pending.values()];
+    const pending = changes.flatMap(({ targets }) => targets);
+    const healing = await healCluster({ cluster, clock, links: this.links, touched: this.touched, pending });
     this.errors.push(...healing.errors);
     for (const node of healing.broken) this.aboutDeadNodes.add(unhealed(node, 'dead'));
     // A fault whose end failed has said more about it.
     if (this.notReady.length === 0) this.notReady.push(...healing.notReady);
     for (const { record, holds } of this.open.values()) {
-      if (isHealed(healing, { holds, targets: record.targets })) this.close(record);
+      if (!this.pending.has(record.id) && isHealed(healing, { holds, targets: record.targets })) this.close(record);
     }
+    this.unsettled.push(...(await settleChanges(changes, this.options)));
   }
 
   /** From the begin of one fault to its end. Never rejects. */
@@ -244,7 +255,9 @@ export class RunningNemesis implements AsyncDisposable {
     }
     this.inForceUntil.set(id, Infinity);
     this.store.faultBegins();
-    const failure = await this.begin(fault);
+    const refusal = await this.begin(fault);
+    // The outcome of a change is unknown, and its end repeats it.
+    const failure = kind.changesTopology ? null : refusal;
     const cutFrom = clock.now();
     if (failure === null) startWatch();
     if (failure === null) this.store.faultBegan(record, takesDown(holds));
@@ -329,13 +342,26 @@ export class RunningNemesis implements AsyncDisposable {
         await this.within(deadlineMs, 'end', () => fault.end());
         return true;
       } catch (error) {
-        if (!isNotReady(error) || !this.wasDisturbed(planned.id, since)) {
-          this.blame(nameOf(planned, fault.targets), error as Error);
+        const { changesTopology } = faultKind(planned.kind, this.options.ownKinds);
+        const mayRepeat = changesTopology ? !this.signal.aborted : isNotReady(error);
+        if (!mayRepeat || !this.wasDisturbed(planned.id, since)) {
+          if (changesTopology) this.leavePending(fault, planned, deadlineMs);
+          else this.blame(nameOf(planned, fault.targets), error as Error);
           return false;
         }
       }
       await sleep(clock, betweenStartsMs);
     }
+  }
+
+  private leavePending(fault: Fault, planned: ScheduledFault, deadlineMs: number): void {
+    const settle = async (): Promise<void> => {
+      this.options.signal.throwIfAborted();
+      await this.within(deadlineMs, 'end', () => fault.end());
+      const effect = fault.effectAfterEnd && (await this.measure(fault, fault.effectAfterEnd.bind(fault)));
+      this.close({ ...present(this.open.get(planned.id)).record, ...effect });
+    };
+    this.pending.set(planned.id, { name: nameOf(planned, fault.targets), targets: fault.targets, settle });
   }
 
   /** A node that does not get ready is the system's affair. Anything else is ours. */

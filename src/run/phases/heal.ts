@@ -15,6 +15,8 @@ export interface Healing extends PhaseResult {
   readonly isHealed: boolean;
   /** Describes each node that did not. */
   readonly notReady: readonly string[];
+  /** Set if nothing is left but a pending change of members. Some node must still accept a write. */
+  readonly isOnlyUnsettled?: boolean;
   readonly backoffMs: number;
 }
 
@@ -25,7 +27,7 @@ export interface Healed extends Healing {
 const notableBackoffMs = 2_000;
 const outageCaveat = 'the last faults were omitted, because the store served nothing although no fault was active';
 
-type Repairs = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>> & { backoffMs: number };
+type Repairs = Required<Pick<RunFacts, 'errors' | 'skipped' | 'unended'>> & Omit<Healing, 'isHealed' | 'facts'>;
 
 /** `amend` adds what went wrong before the faults of this run. */
 export async function heal(
@@ -39,11 +41,12 @@ export async function heal(
 
 async function undoFaults(run: StartedRun, { nemesis }: RunningFaults): Promise<Healing> {
   run.recorder.phase('heal');
-  const { errors, notReady, skipped, unended, backoffMs } = await run.mix.together(run, all => {
+  const { errors, skipped, unended, ...repairs } = await run.mix.together(run, all => {
     const active = all.find(each => !each.signal.aborted);
     return healCluster(active ?? run, nemesis);
   });
 
+  const { notReady, backoffMs } = repairs;
   const notes = unended.map(fault => `fault #${fault.id} (${fault.kind}): ${fault.description} (${fault.evidence})`);
   const pointNotes = await savePoints(run, nemesis.chosen);
   notes.push(...pointNotes);
@@ -52,8 +55,7 @@ async function undoFaults(run: StartedRun, { nemesis }: RunningFaults): Promise<
   const outage = nemesis.cues.endedInOutage && { caveats: [outageCaveat] };
   return {
     isHealed: errors.length === 0 && notReady.length === 0,
-    notReady,
-    backoffMs,
+    ...repairs,
     facts: {
       errors,
       skipped,
@@ -67,12 +69,15 @@ async function undoFaults(run: StartedRun, { nemesis }: RunningFaults): Promise<
 
 async function healCluster(run: StartedRun, nemesis: RunningNemesis): Promise<Repairs> {
   await nemesis.heal();
-  const hasRecovered = nemesis.errors.length === 0 && nemesis.notReady.length === 0;
+  const { errors, notReady } = nemesis;
+  const hasRecovered = errors.length === 0 && notReady.length === 0;
   const backoffMs = hasRecovered ? await awaitRetransmissions(run) : 0;
-  const { errors, notReady } = hasRecovered ? await joinSpares(run) : nemesis;
+  const unsettled = hasRecovered && nemesis.unsettled.length === 0 ? await joinSpares(run) : nemesis.unsettled;
   return {
     errors: [...errors],
-    notReady: [...notReady],
+    notReady: [...notReady, ...unsettled],
+    // A shard that is halfway may reject the one key that a probe writes.
+    isOnlyUnsettled: hasRecovered && unsettled.length > 0 && !nemesis.isMovingShards(),
     skipped: [...nemesis.skipped],
     unended: nemesis.unended(),
     backoffMs,

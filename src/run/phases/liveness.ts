@@ -149,13 +149,14 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
   const { rehearsal, workload, healed, reads } = inputs;
   if (workload === null || run.signal.aborted) return null;
   const { plan, recorder } = run;
-  const { isHealed, recovery } = healed;
+  const { isHealed, isOnlyUnsettled = false, recovery } = healed;
   const { agreed } = reads;
   const readFunctions = readFunctionsOf(run.workload, workload.keys);
   const context = { ...run, generator: workload.generator, readFunctions, agreed, recovery, asker, rehearsal };
   const probed = await probeStore({
     mode: plan.liveness,
     isHealed,
+    isOnlyUnsettled,
     readFunctions,
     recorder,
     async prepare() {

@@ -66,6 +66,11 @@ export class SupervisedNode {
   readonly name: NodeName;
   /** See `ProcessState.isDamaged`. */
   isDamaged = false;
+  /**
+   * A node that is `leaving` may have been removed, and may exit. One that is `outside` is never started, because without its data
+   * it would return under its old identity. One that is `joining` may give up when it cannot reach the members.
+   */
+  standing: 'member' | 'leaving' | 'outside' | 'joining' = 'member';
   private readonly driver: NodeDriver;
   private readonly supervision: Supervision;
   private readonly inTurn = turns();
@@ -90,9 +95,12 @@ export class SupervisedNode {
   /** See `ProcessControl.start`. */
   start(signal?: AbortSignal): Promise<void> {
     return this.inTurn(async () => {
+      if (this.standing === 'outside') return;
       this.driver.restarts?.reset();
       if (this.life.isOver || (await this.inspect()).status === 'dead') await this.launchNow(signal);
-      await this.getReady(signal);
+      // It may never get ready, and would hold up its own replacement.
+      if (this.standing !== 'leaving') await this.getReady(signal);
+      else await this.driver.reconnect?.();
     });
   }
 
@@ -160,7 +168,8 @@ export class SupervisedNode {
   /** Responds at once, even during another action. */
   async inspect(): Promise<ProcessState> {
     const state: ProcessState = this.awaitsAdoption ? { status: 'dead', pid: null } : await this.driver.inspect();
-    return this.isDamaged ? { ...state, isDamaged: true } : state;
+    const isAbsent = this.standing !== 'member';
+    return { ...state, ...(this.isDamaged && { isDamaged: true }), ...(isAbsent && { isAbsent }) };
   }
 
   /** A declared exit is no death: faults see the state that the node will have again in a moment. */
@@ -240,9 +249,13 @@ export class SupervisedNode {
   private noteSignOfCrash(): void {
     if (this.cancelCheck) return;
     const { isKilled, isOver, readyAt } = this.life;
-    const isExcused = isKilled || isOver || readyAt === undefined || this.isDamaged || this.excuses.size > 0;
+    const isExcused = isKilled || isOver || readyAt === undefined || this.isDamaged || this.mayExit;
     if (isExcused) this.driver.output?.skip();
     else this.cancelCheck = this.supervision.clock.schedule(reportMs, () => void this.checkChildren());
+  }
+
+  private get mayExit(): boolean {
+    return this.standing === 'leaving' || this.standing === 'outside' || this.excuses.size > 0;
   }
 
   private get awaitsAdoption(): boolean {
@@ -276,7 +289,7 @@ export class SupervisedNode {
     const death = { ...exit, lines: wasKilled ? [] : (this.driver.output?.lines() ?? []) };
     const orderly = wasKilled ? undefined : orderlyCodeOf(death);
     const isStarting = life.readyAt === undefined && !life.followsExit;
-    if (wasKilled || this.isDamaged || this.excuses.size > 0 || (await exit.isExcused)) {
+    if (wasKilled || this.isDamaged || this.mayExit || (await exit.isExcused)) {
       // If no replacement comes, the node stays dead, and the start that heals it reports why.
       if (this.driver.restartsItself) this.inTurn(() => this.adoptAfter(life)).catch(() => undefined);
     } else if (orderly !== undefined && allowsExit({ node: this.name, code: orderly, isStarting })) {
@@ -294,7 +307,8 @@ export class SupervisedNode {
       this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
         if (!closing.aborted) onCrash(error.message, death);
       });
-    } else onCrash(sentence, death, { node: this.name, begin: () => this.inTurn(() => this.recoverAfter(life)) });
+    } else if (this.standing !== 'joining' || orderly === undefined)
+      onCrash(sentence, death, { node: this.name, begin: () => this.inTurn(() => this.recoverAfter(life)) });
     life.ending = sentence;
     // The replacement writes to the same log.
     if (this.driver.restartsItself) this.driver.output?.clear();
@@ -389,7 +403,7 @@ export class SupervisedNode {
   /** For a node that has missed its deadline. At its first start, an exception is a mistake in the setup. */
   private async checkUncaught(): Promise<void> {
     const { life, driver, supervision } = this;
-    const isExcused = this.slowestStartMs === null || life.isKilled || this.excuses.size > 0;
+    const isExcused = this.slowestStartMs === null || life.isKilled || this.mayExit;
     const uncaught = isExcused ? null : uncaughtIn(driver.output?.lines() ?? []);
     if (!uncaught) return;
     if ((await driver.wasTrapped?.().catch(() => true)) || life.isOver || supervision.closing.aborted) return;

@@ -190,34 +190,35 @@ export class Supervisor {
     };
   }
 
-  /** A node that is no longer a member may exit by itself. */
+  /** See `SupervisedNode.standing`. */
   membership(control: MemberControl): MemberControl {
-    const excuse = (name: NodeName, holds: boolean): void => this.node(name).excuse('no member', holds);
-    const removed = new Set<NodeName>();
     return {
       ...control,
-      async has(name) {
-        const isMember = await control.has(name);
-        // Its removal has failed. After one that succeeded, the node that was asked may not know of it yet.
-        if (isMember && !removed.has(name)) excuse(name, false);
-        return isMember;
-      },
-      async remove(name) {
-        excuse(name, true);
+      remove: async name => {
+        this.node(name).standing = 'leaving';
         await control.remove(name);
-        removed.add(name);
+        this.node(name).standing = 'outside';
       },
-      async add(name) {
+      add: async name => {
         await control.add(name);
-        removed.delete(name);
-        excuse(name, false);
+        this.node(name).standing = 'joining';
+      },
+      replicate: async name => {
+        await control.replicate(name);
+        this.node(name).standing = 'member';
       },
     };
   }
 
   /** A spare may exit when it cannot reach the members. That is reported as a failed start, which can be retried. */
   spares(names: readonly NodeName[], controls: Parameters<typeof spareControl>[1]): SpareControl {
-    const spares = spareControl(names, controls);
+    for (const name of names) this.node(name).standing = 'outside';
+    const start = (name: NodeName): Promise<void> => {
+      // One that the founders list is never added.
+      this.node(name).standing = 'joining';
+      return controls.processes.start(name);
+    };
+    const spares = spareControl(names, { ...controls, processes: { start } });
     return {
       ...spares,
       join: async name => {

@@ -4,15 +4,20 @@
  *
  * Stores refuse such a change while too few members are known to be well, as for some seconds after the last one. So the nodes are
  * asked again for a while.
+ *
+ * How it can mislead: a member list is one node's view, and so is a response. An isolated leader may list a change that is lost
+ * later, and a stale node may miss one. So a change is complete only when all remaining members list it.
  */
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
-import { repeatUntil, withDeadline } from '../../base/time.ts';
+import { nanosPerMs, repeatUntil, withDeadline } from '../../base/time.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
+import { isStoppedByDamage } from '../../fault/node-state.ts';
 import type { MemberControl, ProcessControl } from '../../runtime/cluster.ts';
 import type { CommandControl } from '../../runtime/command-result.ts';
 import type { ContainerFiles } from '../../runtime/docker/container/container-files.ts';
+import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import type { MemberContext, Membership, PodContext } from './description.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
@@ -20,7 +25,7 @@ type Settings = Readonly<Record<string, unknown>>;
 interface MemberOptions {
   readonly membership: Membership<Settings>;
   readonly cluster: {
-    readonly processes: Pick<ProcessControl, 'terminate'>;
+    readonly processes: Pick<ProcessControl, 'terminate' | 'inspect'>;
     readonly commands: Pick<CommandControl, 'run'>;
     readonly files: Pick<ContainerFiles, 'write'>;
     readonly readyDeadlineMs: number;
@@ -37,72 +42,125 @@ const answersPerStep = 6;
 const longestStepMs = 60_000;
 const everyMs = 500;
 const graceMs = 10_000;
+/** Members that only lag get so long before a change is repeated. */
+const lagMs = 2_000;
 
-export function memberControl({ membership, cluster, context, pods, spares = [] }: MemberOptions): MemberControl {
-  const { answerMs = 2_000 } = membership;
-  const podOf = (node: NodeName) => present(pods.get(node), `${node} is a node`);
+type Step<T> = (context: MemberContext<Settings>, member: NodeAddress) => Promise<T>;
+
+export function memberControl(options: MemberOptions): MemberControl {
+  const { membership, cluster, pods, spares = [] } = options;
   const replacements = new Map<NodeName, number>();
+  const drained = new Set<NodeName>();
   const left = new Set<NodeName>(spares);
-  const absentBesides = (member: NodeName): readonly NodeName[] => [...left].filter(node => node !== member);
-
-  const contextOf = (node: NodeName, signal: AbortSignal): Omit<MemberContext<Settings>, 'absent'> => ({
-    ...context(signal),
-    node,
-    async run(command, environment = {}) {
-      signal.throwIfAborted();
-      const { code, output } = await cluster.commands.run(node, command, answerMs, { signal, environment });
-      if (code !== 0) throw new Error(`${[command].flat().join(' ')} failed in ${node}: ${output}`);
-      return output;
-    },
-  });
-
-  /** What the first of the other nodes answers that does not refuse. Rejects with the last refusal. */
-  async function ask<T>(
-    about: NodeName,
-    question: (of: MemberContext<Settings>) => Promise<T>,
-    withinMs = Math.min(answersPerStep * answerMs, longestStepMs),
-  ): Promise<T> {
-    const { clock, nodes } = context(new AbortController().signal);
-    const askOne = (node: NodeName): Promise<T> =>
-      withDeadline({ clock, deadlineMs: answerMs, what: node }, signal =>
-        question({ ...contextOf(node, signal), absent: absentBesides(about) }),
-      );
-    const askAll = async (): Promise<PromiseSettledResult<T> | undefined> => {
-      let last: PromiseSettledResult<T> | undefined;
-      for (const node of nodes.filter(other => other !== about && !left.has(other))) {
-        [last] = await Promise.allSettled([askOne(node)]);
-        if (last.status === 'fulfilled') break;
-      }
-      return last;
-    };
-    const answer = await repeatUntil({ clock, withinMs, everyMs }, askAll, last => last?.status === 'fulfilled');
-    if (answer?.status === 'fulfilled') return answer.value;
-    throw answer?.reason ?? new Error(`no other node can be queried about ${about}`);
-  }
+  const othersOf = (node: NodeName): Others =>
+    others(
+      options,
+      node,
+      [...left].filter(each => each !== node),
+    );
+  const remove: Step<void> = (of, member) => membership.remove(of, member);
+  const add: Step<void> = async (of, member) => membership.add?.(of, member);
   return {
-    has: node => ask(node, of => membership.has(of, podOf(node).node)),
+    has: node => othersOf(node).ask((of, member) => membership.has(of, member)),
     async remove(node) {
-      await ask(node, async of => membership.drain?.(of, podOf(node).node));
+      const { ask, agree } = othersOf(node);
+      if (!drained.has(node)) await ask(async (of, member) => membership.drain?.(of, member));
+      drained.add(node);
       if (membership.stopsFirst) await cluster.processes.terminate?.(node, graceMs);
-      await ask(node, of => membership.remove(of, podOf(node).node));
+      await ask(remove);
+      await agree({ isMember: false, change: remove });
+      drained.delete(node);
       left.add(node);
     },
     async add(node) {
-      const count = (replacements.get(node) ?? 0) + 1;
-      replacements.set(node, count);
-      const files = membership.joining?.({ ...podOf(node), absent: absentBesides(node) }, count);
-      if (files) await cluster.files.write(node, files);
-      await ask(node, async of => membership.add?.(of, podOf(node).node));
+      const { ask, absent } = othersOf(node);
+      if (left.has(node)) {
+        const count = (replacements.get(node) ?? 0) + 1;
+        replacements.set(node, count);
+        const files = membership.joining?.({ ...present(pods.get(node)), absent }, count);
+        if (files) await cluster.files.write(node, files);
+      }
+      await ask(add);
       left.delete(node);
     },
     async replicate(node) {
+      const { ask, agree } = othersOf(node);
       const { readyDeadlineMs } = cluster;
-      await ask(node, async of => membership.replicate?.(of, podOf(node).node), readyDeadlineMs).catch(
-        (cause: Error) => {
-          const message = `${node} does not hold its replicas after ${readyDeadlineMs / 1000} s: ${cause.message}`;
-          throw new OrdealError(message, { code: 'NODE_NOT_READY', cause });
-        },
-      );
+      await ask(async (of, member) => membership.replicate?.(of, member), readyDeadlineMs).catch((cause: Error) => {
+        const message = `${node} does not hold its replicas after ${readyDeadlineMs / 1000} s: ${cause.message}`;
+        throw new OrdealError(message, { code: 'NODE_NOT_READY', cause });
+      });
+      await agree({ isMember: true, change: add });
+    },
+  };
+}
+
+/** The members besides the node that a change is about. */
+interface Others {
+  readonly absent: readonly NodeName[];
+  /** What the first of them responds that does not refuse. Rejects with the last refusal. */
+  readonly ask: <T>(step: Step<T>, withinMs?: number) => Promise<T>;
+  /** Repeats the change through those that do not list its result, until all do. Rejects with an objection. */
+  readonly agree: (goal: { readonly isMember: boolean; readonly change: Step<void> }) => Promise<void>;
+}
+
+function others(options: MemberOptions, about: NodeName, absent: readonly NodeName[]): Others {
+  const { membership, cluster, context, pods } = options;
+  const { answerMs = 2_000 } = membership;
+  const { clock, nodes } = context(new AbortController().signal);
+  const members = nodes.filter(node => node !== about && !absent.includes(node));
+  const limits = { clock, withinMs: Math.min(answersPerStep * answerMs, longestStepMs), everyMs };
+  const askOne = <T>(node: NodeName, step: Step<T>): Promise<T> =>
+    withDeadline({ clock, deadlineMs: answerMs, what: node }, signal => {
+      const run: MemberContext<Settings>['run'] = async (command, environment = {}) => {
+        signal.throwIfAborted();
+        const { code, output } = await cluster.commands.run(node, command, answerMs, { signal, environment });
+        if (code !== 0) throw new Error(`${[command].flat().join(' ')} failed in ${node}: ${output}`);
+        return output;
+      };
+      return step({ ...context(signal), node, absent, run }, present(pods.get(about), `${about} is a node`).node);
+    });
+
+  async function askInTurn<T>(asked: readonly NodeName[], step: Step<T>): Promise<PromiseSettledResult<T> | undefined> {
+    let last: PromiseSettledResult<T> | undefined;
+    for (const node of asked) {
+      [last] = await Promise.allSettled([askOne(node, step)]);
+      if (last.status === 'fulfilled') break;
+    }
+    return last;
+  }
+
+  /** Null if the node agrees, or has no say because its damaged files keep it down. */
+  async function objectionOf(node: NodeName, isMember: boolean): Promise<string | null> {
+    try {
+      if ((await askOne(node, (of, member) => membership.has(of, member))) === isMember) return null;
+      return `${node} ${isMember ? 'does not list' : 'still lists'} ${about} as a member`;
+    } catch (error) {
+      if (isStoppedByDamage(await cluster.processes.inspect(node))) return null;
+      return `${node} did not list the members: ${(error as Error).message}`;
+    }
+  }
+  return {
+    absent,
+    async ask(step, withinMs = limits.withinMs) {
+      const askAll = () => askInTurn(members, step);
+      const answer = await repeatUntil({ ...limits, withinMs }, askAll, last => last?.status === 'fulfilled');
+      if (answer?.status === 'fulfilled') return answer.value;
+      throw answer?.reason ?? new Error(`no other node can be queried about ${about}`);
+    },
+    async agree({ isMember, change }) {
+      let changedAt = clock.now();
+      const poll = async (): Promise<string | undefined> => {
+        const objections = await Promise.all(members.map(node => objectionOf(node, isMember)));
+        const objecting = members.filter((_, index) => objections[index] !== null);
+        if (clock.now() - changedAt >= lagMs * nanosPerMs) {
+          await askInTurn(objecting, change);
+          changedAt = clock.now();
+        }
+        return objections.find(each => each !== null);
+      };
+      const objection = await repeatUntil({ ...limits, firstMs: 50 }, poll, each => each === undefined);
+      if (objection !== undefined) throw new Error(objection);
     },
   };
 }

@@ -486,13 +486,12 @@ describe('a replaced member', () => {
     await fault.begin();
     expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: true,
-      evidence: mentioning('n2', '72'),
+      evidence: mentioning('n2'),
     });
     await fault.end();
     expect(cluster.log).toEqual([
       'remove member n2',
       'kill n2',
-      // Once more, because it may still run when its begin failed.
       'kill n2',
       'wipe n2',
       'add member n2',
@@ -508,7 +507,7 @@ describe('a replaced member', () => {
     cluster.before = deed => {
       if (deed === 'replicate') throw new Error('still behind');
     };
-    await expect(fault.end()).rejects.toThrow('n2: still behind');
+    await expect(fault.end()).rejects.toThrow('still behind');
     cluster.before = () => undefined;
     await fault.end();
     expect(cluster.log.slice(cluster.log.indexOf('add member n2'))).toEqual([
@@ -524,12 +523,12 @@ describe('a replaced member', () => {
     cluster.before = deed => {
       if (deed === 'remove member') throw new Error('not enough started members');
     };
-    await expect(fault.begin()).rejects.toThrow('n2: not enough started members');
+    await expect(fault.begin()).rejects.toThrow('not enough started members');
     expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
       tookEffect: false,
-      evidence: mentioning('n2', '72'),
+      evidence: mentioning('n2'),
     });
-    await fault.end();
+    await expect(fault.end()).rejects.toThrow('not enough started members');
     expect(cluster.log).toEqual([]);
   });
 

@@ -73,25 +73,26 @@ test('a spare that the founders already list is started, but proves nothing', as
 
 test('a spare that was refused counts as down, is never started as a stranger, and joins after healing', async () => {
   const run = founded([grow, { target: 'one' }]);
-  let refusals = 1;
+  let refusals = 2;
   run.cluster.before = call => {
     if (call === 'add member' && refusals-- > 0) throw new Error('unhealthy cluster');
   };
-  expect(await finished(run)).toEqual({ errors: [], notReady: [] });
-  expect(run.nemesis.skipped.map(({ id }) => id)).toEqual([1, 2]);
+  expect(await finished(run)).toEqual([]);
+  expect(run.nemesis.skipped.map(({ id }) => id)).toEqual([2]);
+  expect(ended(run)).toMatchObject([{ targets: ['n5'], tookEffect: true }]);
   expect([steps(run), run.nemesis.errors, run.open()]).toEqual([joining('n5'), [], []]);
 });
 
 test.each([
-  ['add member', new Error('refused'), 1, 0],
-  ['start', new OrdealError('panic', { code: 'NODE_NOT_READY' }), 0, 1],
-])('a spare whose step %s keeps failing is reported', async (step, error, errors, notReady) => {
+  ['add member', new Error('refused')],
+  ['start', new OrdealError('panic', { code: 'NODE_NOT_READY' })],
+])('a spare whose step %s keeps failing stays pending', async (step, error) => {
   const run = founded([grow]);
   run.cluster.before = call => {
     if (call === step) throw error;
   };
-  const joined = await finished(run);
-  expect([joined.errors.length, joined.notReady.length]).toEqual([errors, notReady]);
+  expect(await finished(run)).toEqual([expect.stringContaining(error.message)]);
+  expect(run.nemesis).toMatchObject({ errors: [], notReady: [], unsettled: [expect.stringContaining(error.message)] });
 });
 
 test('faults that name a spare or destroy data wait for the spares, and the others hit only members', async () => {
@@ -134,7 +135,7 @@ test('faults on a minority never take down or wipe half of the actual members, a
       cluster.removed.delete(node!);
       throw new Error('the answer was lost');
     };
-    expect(await finished(run)).toEqual({ errors: [], notReady: [] });
+    expect(await finished(run)).toEqual([]);
     expect([...violations, ...run.nemesis.errors, ...run.open(), ...cluster.broken()]).toEqual([]);
   });
   await fc.assert(property, { numRuns: fuzzRuns(200) });

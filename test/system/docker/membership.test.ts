@@ -6,16 +6,15 @@ import { memberControl } from '../../../src/system/docker/membership.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { mentioning, withSnapshot } from '../../messages.ts';
 
-const membership: Membership<unknown> = {
+const membership: Omit<Membership<unknown>, 'has'> = {
   stopsFirst: true,
-  has: async () => true,
   drain: async ({ run }, { name }) => void (await run(`drain ${name}`)),
   remove: async ({ run }, { name }) => void (await run(`remove ${name}`)),
   joining: ({ node }, replacements) => ({ '/name': `${node.name}-${replacements}` }),
   replicate: async ({ run }, { name }) => void (await run(`replicate ${name}`)),
 };
 
-function controlled({ refusing = [] }: { readonly refusing?: readonly string[] } = {}) {
+function controlled({ refusing = [], listing = [] }: Partial<Record<'refusing' | 'listing', readonly string[]>> = {}) {
   const log: string[] = [];
   const clock = new FakeClock();
   const names = ['n1', 'n2', 'n3'];
@@ -23,10 +22,13 @@ function controlled({ refusing = [] }: { readonly refusing?: readonly string[] }
   const common = { settings: {}, workload: 'g-set' };
   const endpoint = (host: string, port: number) => ({ host, port, proxied: false });
   const members = memberControl({
-    membership,
+    membership: { ...membership, has: async ({ node }) => listing.includes(node) },
     cluster: {
       readyDeadlineMs: 3_000,
-      processes: { terminate: async node => void log.push(`terminate ${node}`) },
+      processes: {
+        terminate: async node => void log.push(`terminate ${node}`),
+        inspect: async () => ({ status: 'running', pid: 1 }),
+      },
       files: { write: async (node, files) => void log.push(`${node} is named ${files['/name']}`) },
       commands: {
         async run(node, command) {
@@ -55,10 +57,24 @@ test('a member that cannot be drained goes on running', async () => {
   expect([await refusal, log]).toEqual(['drain n2 failed in n3: no leader', []]);
 });
 
+test('a removal is repeated through a member that still lists the node, and rejects if that never changes', async () => {
+  const { members, log, clock } = controlled({ listing: ['n3'] });
+  await expect(clock.run(members.remove('n2'))).rejects.toThrow('n3 still lists n2');
+  expect(new Set(log)).toEqual(new Set(['n1: drain n2', 'terminate n2', 'n1: remove n2', 'n3: remove n2']));
+});
+
 test('each new member can have a name that none had before', async () => {
   const { members, log } = controlled();
-  for (const node of ['n2', 'n1', 'n2']) await members.add(node);
-  expect(log).toEqual(['n2 is named n2-1', 'n1 is named n1-1', 'n2 is named n2-2']);
+  for (const node of ['n2', 'n1', 'n2']) {
+    await members.remove(node);
+    await members.add(node);
+    await members.add(node);
+  }
+  expect(log.filter(line => line.includes('named'))).toEqual([
+    'n2 is named n2-1',
+    'n1 is named n1-1',
+    'n2 is named n2-2',
+  ]);
 });
 
 test('a member whose replicas do not catch up is not ready', async () => {

@@ -18,6 +18,7 @@ type Context = MemberContext<unknown>;
 /** A Raft group, as its leader describes it. `replicas` are the followers. */
 interface Group {
   readonly leader?: string;
+  readonly cluster_size?: number;
   readonly replicas?: readonly { readonly name: string; readonly current: boolean }[];
 }
 
@@ -33,7 +34,14 @@ export const members = {
   // The leader may be the one that was shut down, and an election takes up to 9 s.
   answerMs: 5_000,
   stopsFirst: true,
-  has: async (context, { name }) => (await peerOf(context, name)) !== undefined,
+  async has(context, { name }) {
+    // A follower knows only its leader and the number of peers.
+    const own = await serversOf(context);
+    const leader = { ...context, node: nodeOf(own.leader || context.node) };
+    if (own.cluster_size !== (await serversOf(leader)).cluster_size)
+      throw new Error(`${context.node} and its leader count different peers`);
+    return (await peerOf(leader, name)) !== undefined;
+  },
   async drain(context) {
     // The replica of the member that left before must have been rebuilt, or a majority of the copies could be deleted.
     if (context.absent.length > 0) await fullyReplicated(context);
@@ -77,13 +85,17 @@ const lastMessage = (state: unknown): number => (state as { readonly last_seq?: 
 
 /** The name under which the node is a peer. Only the leader of all servers knows the peers, so any other rejects. */
 async function peerOf(context: Context, member: NodeName): Promise<string | undefined> {
-  const { meta_cluster: group = {} } = await monitored(context, '/jsz');
-  const { leader = '', replicas = [] } = group as Group;
+  const { leader = '', replicas = [] } = await serversOf(context);
   if (nodeOf(leader) !== context.node) throw new Error(`${context.node} does not lead the servers`);
   return peerAmong([leader, ...replicas.map(({ name }) => name)], {
     member,
     nodes: context.nodes.filter(node => !context.absent.includes(node)),
   });
+}
+
+async function serversOf(context: Context): Promise<Group> {
+  const { meta_cluster: group = {} } = await monitored(context, '/jsz');
+  return group as Group;
 }
 
 /** A leader that has restarted does not know the name of a peer that is down. Throws when such a peer may be another node. */

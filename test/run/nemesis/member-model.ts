@@ -1,0 +1,171 @@
+/**
+ * A correct replicated store whose members change, behind the real supervisor and the real control of members. Its nodes have stale
+ * views, lose responses and get requests late. An isolated node accepts changes that are lost when it is connected again.
+ */
+import { present } from '../../../src/base/assert.ts';
+import { Random } from '../../../src/base/random.ts';
+import { type Clock, sleep } from '../../../src/base/time.ts';
+import type { NodeDriver } from '../../../src/runtime/nodes/driver.ts';
+import { Supervisor } from '../../../src/runtime/nodes/supervisor.ts';
+import { commandMembership } from '../../../src/system/described/membership.ts';
+import { memberControl } from '../../../src/system/docker/membership.ts';
+import type { FakeCluster } from '../../fault/fake-cluster.ts';
+import { everything } from '../../fault/prepare.ts';
+
+/** The identity of each member. */
+type Members = ReadonlyMap<string, number>;
+
+interface Options {
+  readonly nodes: readonly string[];
+  readonly spares: readonly string[];
+  readonly clock: Clock;
+  readonly seed: number;
+  readonly stopsFirst: boolean;
+  /** Until then, commands are unreliable. */
+  readonly calmFromMs: number;
+}
+
+export class MemberModel {
+  readonly cluster: FakeCluster;
+  readonly violations: string[] = [];
+  committed: Members;
+  private readonly options: Options;
+  private readonly random: Random;
+  private readonly views = new Map<string, Members>();
+  /** The identity in the data of each node that has any. */
+  private readonly stored = new Map<string, number>();
+  private readonly used = new Set<number>();
+  /** The nodes whose change was requested, and is not committed. */
+  private readonly requested = new Set<string>();
+  private readonly exits = new Map<string, () => void>();
+  private identities = 0;
+
+  constructor(options: Options) {
+    const { nodes, spares, seed } = options;
+    this.options = options;
+    this.random = Random.fromSeed(seed);
+    this.cluster = everything([...nodes]);
+    const founders = nodes.filter(node => !spares.includes(node));
+    this.committed = new Map(founders.map(node => [node, ++this.identities]));
+    for (const node of nodes) this.cluster.die(node);
+    this.supervise();
+    for (const node of founders) void this.cluster.processes.start(node);
+  }
+
+  private supervise(): void {
+    const { cluster, options } = this;
+    const { nodes, spares, clock, stopsFirst } = options;
+    const supervisor = new Supervisor(clock);
+    for (const node of nodes) supervisor.add(this.driver(node));
+    void supervisor.crashed.then(sentence => this.violations.push(`the store is blamed: ${sentence}`));
+    const { processes } = supervisor;
+    const disks = present(cluster.disks);
+    const wipe = async (node: string): Promise<void> => {
+      if (this.committed.has(node)) this.violations.push(`the voter ${node} was wiped`);
+      this.stored.delete(node);
+      await disks.wipe(node);
+    };
+    const addresses = nodes.map(name => ({ name, address: name, peerAddress: name }));
+    const common = { settings: {}, workload: 'g-set' };
+    const endpoint = (host: string, port: number) => ({ host, port, proxied: false });
+    const control = memberControl({
+      membership: commandMembership({ list: 'list', remove: 'remove', add: 'add', stopsFirst }),
+      spares,
+      cluster: {
+        processes,
+        readyDeadlineMs: 3_000,
+        files: { write: async () => undefined },
+        commands: {
+          run: (node, command, _ms, more) => this.run(node, String(command), more?.environment?.['ORDEAL_MEMBER']),
+        },
+      },
+      context: signal => ({ ...common, nodes, endpoint, nodeAt: word => word, clock, signal }),
+      pods: new Map(addresses.map(node => [node.name, { ...common, node, nodes: addresses, random: this.random }])),
+    });
+    const membership = supervisor.membership(control);
+    Object.assign(cluster, { processes, membership, disks: supervisor.disks({ ...disks, wipe }) });
+    if (spares.length > 0) cluster.spares = supervisor.spares(spares, { membership, processes });
+  }
+
+  private driver(name: string): NodeDriver {
+    const raw = this.cluster.processes;
+    return {
+      name,
+      launch: async () => {
+        await raw.start(name);
+        this.join(name);
+        const exit = { code: 0, sentence: `${name} exited, because it was removed` };
+        return { exited: new Promise(resolve => this.exits.set(name, () => resolve(exit))) };
+      },
+      kill: () => raw.kill(name),
+      pause: () => raw.pause(name),
+      resume: () => raw.resume(name),
+      inspect: () => raw.inspect(name),
+    };
+  }
+
+  /** An empty node takes the identity that the cluster has for its name. */
+  private join(node: string): void {
+    const identity = this.committed.get(node);
+    if (this.stored.has(node) || identity === undefined) return;
+    if (this.used.has(identity)) this.violations.push(`${node} returned empty under its old identity`);
+    this.used.add(identity);
+    this.stored.set(node, identity);
+    this.views.set(node, this.committed);
+  }
+
+  private async run(node: string, command: string, member = ''): Promise<{ code: number; output: string }> {
+    const { clock, calmFromMs } = this.options;
+    const goesWrong = (): boolean => clock.now() / 1e6 < calmFromMs && this.random.chance(0.3);
+    await sleep(clock, 20);
+    if (!this.runs(node)) return { code: 1, output: 'not running' };
+    if (this.hasQuorum(node) && !goesWrong()) this.views.set(node, this.committed);
+    const view = this.views.get(node) ?? new Map<string, number>();
+    if (command === 'list') return { code: 0, output: [...view.keys()].join(' ') };
+
+    const identity = command === 'add' ? ++this.identities : view.get(member);
+    const applied = (members: Members): Members => {
+      const next = new Map(members);
+      if (command === 'add' && !next.has(member) && identity) next.set(member, identity);
+      if (command === 'remove' && next.get(member) === identity) next.delete(member);
+      return next;
+    };
+    const commit = (): void => this.commit(member, applied(this.committed));
+    if (applied(this.committed).size !== this.committed.size) this.requested.add(member);
+    if (this.requested.size > 1) this.violations.push(`changes of ${[...this.requested].join()} are pending together`);
+    if (!this.hasQuorum(node)) {
+      this.views.set(node, applied(view));
+      // What all other members hold survives, whichever of them leads next.
+      const holds = (other: string): boolean => this.views.get(other)?.has(member) === (command === 'add');
+      if ([...this.committed.keys()].every(other => other === member || holds(other))) commit();
+    } else if (!goesWrong()) commit();
+    else {
+      // An addition has no identity by which the store could tell that it is obsolete, so only a removal is later than a retry.
+      clock.schedule(this.random.fraction() * (command === 'add' ? 400 : 20_000), commit);
+      return { code: 1, output: 'timed out' };
+    }
+    return goesWrong() ? { code: 1, output: 'the response was lost' } : { code: 0, output: '' };
+  }
+
+  private commit(member: string, members: Members): void {
+    if (members.size === this.committed.size) return;
+    this.committed = members;
+    this.requested.delete(member);
+    if (!this.runs(member)) return;
+    if (members.has(member)) return this.join(member);
+    this.cluster.die(member);
+    this.exits.get(member)?.();
+  }
+
+  private runs(node: string): boolean {
+    return this.cluster.state(node).status === 'running';
+  }
+
+  private hasQuorum(node: string): boolean {
+    const isCut = (other: string): boolean =>
+      this.cluster.rules.some(({ from, to, cut }) => cut && from === node && to === other);
+    return (
+      2 * [...this.committed.keys()].filter(other => this.runs(other) && !isCut(other)).length > this.committed.size
+    );
+  }
+}

@@ -1,0 +1,95 @@
+/** Changes of members whose outcome is unknown. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
+import type { ScheduledFault } from '../../../src/fault/fault.ts';
+import { sparesOf } from '../../../src/fault/founders.ts';
+import { FakeClock } from '../../fake-clock.ts';
+import { everything } from '../../fault/prepare.ts';
+import { fuzzRuns } from '../../fuzz-runs.ts';
+import { MemberModel } from './member-model.ts';
+import { fault, healed, stage } from './stage.ts';
+
+const replace = { kind: 'replace-member', target: 'one' };
+const isolate = { kind: 'partition', parameters: { shape: 'isolate' } };
+
+const timed = (kinds: fc.Arbitrary<Partial<ScheduledFault>>) =>
+  fc
+    .tuple(kinds, fc.integer({ min: 0, max: 30 }), fc.constantFrom(300, 3_000, 20_000, 90_000))
+    .map(([each, at, forMs]) => ({ ...each, beginMs: 100 + 200 * at, endMs: 100 + 200 * at + forMs }));
+const changes = fc.constantFrom(replace, { kind: 'grow', target: 'one' }, { kind: 'resize', target: 'minority' });
+const others = fc.oneof(
+  fc.constantFrom('one', 'minority', 'n1').map(target => ({ ...isolate, target })),
+  fc.record({ kind: fc.constantFrom('kill', 'pause'), target: fc.constantFrom('one', 'majority', 'n1') }),
+);
+const cases = fc.record({
+  size: fc.integer({ min: 3, max: 5 }),
+  faults: fc.tuple(fc.array(timed(changes), { minLength: 1, maxLength: 3 }), fc.array(timed(others), { maxLength: 3 })),
+  /** A node restarts at these times, whatever a change is doing to it. */
+  restarts: fc.array(fc.record({ node: fc.constantFrom('n1', 'n2', 'n3'), atMs: fc.nat(9_000) }), { maxLength: 3 }),
+  healAtMs: fc.constantFrom(4_000, 10_000, 100_000),
+  stopsFirst: fc.boolean(),
+  seed: fc.nat(),
+});
+
+test('no voter is wiped, no empty node returns under an old identity, and each change is settled before the next', async () => {
+  let wipes = 0;
+  const property = fc.asyncProperty(cases, async ({ size, faults, restarts, healAtMs, stopsFirst, seed }) => {
+    const nodes = Array.from({ length: size }, (_, index) => `n${index + 1}`);
+    const schedule = faults
+      .flat()
+      .filter(({ kind }) => kind !== 'grow' || size > 3)
+      .map((each, at) => fault({ ...each, id: at + 1 }));
+    const spares = sparesOf({ schedule, nodes });
+    const clock = new FakeClock();
+    const model = new MemberModel({ nodes, spares, clock, seed, stopsFirst, calmFromMs: healAtMs });
+    const { cluster } = model;
+    const { nemesis, open, log } = stage(schedule, { cluster, clock, random: Random.fromSeed(seed) });
+    const startIfAbsent = async (node: string): Promise<void> => {
+      if ((await cluster.processes.inspect(node)).isAbsent) await cluster.processes.start(node);
+    };
+    for (const { node, atMs } of restarts) clock.schedule(atMs, () => void startIfAbsent(node));
+    await clock.until(healAtMs);
+    await clock.run(nemesis.heal());
+    await clock.advance(20_000);
+    const members = nodes.filter(node => cluster.spares?.pending.get(node) !== 'waiting');
+    expect([...model.violations, ...nemesis.errors, ...nemesis.notReady, ...nemesis.unsettled, ...open()]).toEqual([]);
+    expect([...model.committed.keys()].toSorted()).toEqual(members);
+    expect(members.filter(node => cluster.state(node).status !== 'running')).toEqual([]);
+    wipes += log.filter(line => line.startsWith('wipe')).length;
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(500) });
+  expect(wipes).toBeGreaterThan(0);
+});
+
+test.each([
+  [{ kind: 'wipe', target: 'n3' }, true],
+  [{ kind: 'corrupt-file', target: 'n3' }, true],
+  [{ kind: 'rolling-upgrade', target: 'n3' }, true],
+  [{ ...replace, target: 'n3' }, true],
+  [{ kind: 'kill', target: 'n3' }, false],
+  [{ ...isolate, target: 'n3' }, false],
+])('a change of members and %j hold each other back: %s', async (other, conflicts) => {
+  for (const pair of [[{ ...replace, target: 'n2' }, other] as const, [other, { ...replace, target: 'n2' }] as const]) {
+    const schedule = [fault({ ...pair[0], endMs: 5_000 }), fault({ ...pair[1], id: 2, beginMs: 1_000, endMs: 2_000 })];
+    const run = stage(schedule, { cluster: everything(['n1', 'n2', 'n3', 'n4', 'n5']) });
+    await run.clock.until(6_000);
+    await healed(run);
+    expect(run.nemesis.skipped.map(({ id }) => id)).toEqual(conflicts ? [2] : []);
+  }
+});
+
+test.each([
+  ['remove member', []],
+  ['add member', ['wipe n2']],
+])('a change whose step "%s" never succeeds stays pending, and is no error', async (step, expected) => {
+  const cluster = everything();
+  cluster.before = call => {
+    if (call === step) throw new Error('no leader');
+  };
+  const run = stage([fault({ ...replace, target: 'n2' })], { cluster });
+  await run.clock.until(1_000);
+  await healed(run);
+  expect(run.nemesis).toMatchObject({ errors: [], notReady: [], unsettled: [expect.stringContaining('no leader')] });
+  expect([run.open(), run.log.filter(line => /^(wipe|start)/.test(line))]).toEqual([[1], expected]);
+});
