@@ -1,4 +1,4 @@
-// The admin commands, each of which asks the node that it runs on, and the first start of a new member.
+// The admin commands, each of which asks the node that it runs on.
 //
 //	raftkv list | remove HOST | add HOST | wait HOST | transfer-leadership
 
@@ -7,19 +7,13 @@ package main
 import (
 	"fmt"
 	"io"
-	"log"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 )
-
-// A node without data joins the running cluster if this file exists, and is a founder otherwise.
-const joinFile = "/etc/raftkv-join"
 
 var adminCommands = []string{"list", "remove", "add", "wait", "transfer-leadership"}
 
@@ -72,42 +66,4 @@ func (n *node) serveAdmin(w http.ResponseWriter, r *http.Request) {
 	}
 	w.WriteHeader(a.status)
 	io.WriteString(w, a.value)
-}
-
-// identify returns the ID of this node. A new member waits until a peer tells it the ID that "add" gave it.
-func identify(slot uint64, peers []string, dir string) uint64 {
-	path := filepath.Join(dir, "id")
-	text, err := os.ReadFile(path)
-	if os.IsNotExist(err) {
-		if !exists(joinFile) || exists(filepath.Join(dir, "wal")) {
-			return slot
-		}
-		text, err = []byte(join(slot, peers)), nil
-		replaceFile(path, text).Close()
-	}
-	must(err)
-	id, err := strconv.ParseUint(string(text), 10, 64)
-	must(err)
-	return id
-}
-
-func join(slot uint64, peers []string) string {
-	for ; ; time.Sleep(tick) {
-		for i, peer := range peers {
-			if uint64(i+1) == slot {
-				continue
-			}
-			id, err := call(hostOf(peer), "join", hostOf(peers[slot-1]), time.Second)
-			if err == nil {
-				log.Printf("joining as member %s", id)
-				return id
-			}
-			log.Printf("cannot join through %s: %v", hostOf(peer), err)
-		}
-	}
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -19,6 +19,9 @@ import (
 
 var mutant = os.Getenv("MUTANT")
 
+// Replaced in tests.
+var now = time.Now
+
 const requestTimeout = 5 * time.Second
 
 func main() {
@@ -36,7 +39,7 @@ func main() {
 	peers, dir := strings.Split(os.Args[2], ","), os.Args[3]
 	var routes atomic.Pointer[http.ServeMux]
 	start := func() {
-		n := newNode(identify(slot, peers, dir), peers, dir)
+		n := newNode(awaitID(slot, peers, dir), peers, dir)
 		go n.run()
 		routes.Store(n.routes())
 	}
@@ -98,7 +101,7 @@ func (n *node) routes() *http.ServeMux {
 }
 
 func (n *node) serve(gone context.Context, c command) answer {
-	q := &request{command: c, deadline: time.Now().Add(requestTimeout), gone: gone, done: make(chan answer, 1)}
+	q := &request{command: c, deadline: now().Add(requestTimeout), gone: gone, done: make(chan answer, 1)}
 	n.requests <- q
 	return <-q.done
 }

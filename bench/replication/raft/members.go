@@ -109,6 +109,8 @@ func (n *node) applyChange(e pb.Entry, c command) answer {
 		n.members = *n.raft.ApplyConfChange(change)
 		n.state.Generation = max(n.state.Generation, c.Member/slots)
 		log.Printf("applied %s of member %d at %d", c.Op, c.Member, e.Index)
+	} else if mutant == "change-twice" && isChange(e) { // only the node that proposes a change checks it
+		log.Panicf("cannot %s member %d", c.Op, c.Member)
 	}
 	switch current := n.memberAt(slotOf(c.Member)); {
 	case c.Op == "remove" && current == raft.None, c.Op == "add" && current == c.Member, c.Op == "wait" && n.votes(c.Member):

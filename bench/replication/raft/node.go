@@ -94,20 +94,28 @@ type node struct {
 	confirmed []*readBatch          // waiting to apply it
 	byIndex   map[uint64]*request
 	transfer  *request
+	held      heldState
 }
 
 func newNode(id uint64, peers []string, dir string) *node {
 	n := &node{id: id, peers: peers, log: raft.NewMemoryStorage(), requests: make(chan *request, 1024),
 		proposed: map[uint64]*request{}, asking: map[uint64]*readBatch{}}
 	n.byIndex = map[uint64]*request{}
-	var founders []uint64
-	for i := 0; i < len(peers) && id < slots; i++ {
+	var founders, initial []uint64
+	for i := range peers {
 		founders = append(founders, uint64(i+1))
+	}
+	if id == slotOf(id) {
+		initial = founders
 	}
 	n.status.Store(&status{Role: "follower"})
 	var snapshot pb.Snapshot
 	var entries []pb.Entry
-	n.wal, snapshot, n.hard, entries = openWAL(dir, founders)
+	n.wal, snapshot, n.hard, entries = openWAL(dir, initial)
+	if mutant == "restart-forgets-members" { // the members come from the command line at every start
+		snapshot.Metadata.ConfState = pb.ConfState{Voters: founders}
+	}
+	n.heldStart(entries)
 	if !raft.IsEmptySnap(snapshot) {
 		must(n.log.ApplySnapshot(snapshot))
 	}
@@ -139,13 +147,10 @@ func newNode(id uint64, peers []string, dir string) *node {
 func (n *node) run() {
 	ticker := time.NewTicker(tick)
 	for {
-		for n.dispatch(); n.raft.HasReady(); n.dispatch() {
-			n.handle(n.raft.Ready())
-		}
+		n.drain()
 		select {
 		case <-ticker.C:
 			n.tick()
-			n.expire()
 		case m := <-n.net.inbox:
 			n.step(m)
 			for i := len(n.net.inbox); i > 0; i-- {
@@ -159,15 +164,22 @@ func (n *node) run() {
 	}
 }
 
+func (n *node) drain() {
+	for n.dispatch(); n.raft.HasReady(); n.dispatch() {
+		n.handle(n.raft.Ready())
+	}
+}
+
 func (n *node) tick() {
 	n.raft.Tick()
+	n.expire()
 	n.tickMembers()
 	n.tickTransfer()
 }
 
 // step drops a message for an earlier or later member at this address.
 func (n *node) step(m pb.Message) {
-	if m.To == n.id {
+	if m.To == n.id && !n.heldStep(m) && !(m.Type == pb.MsgProp && n.blocksWrites()) {
 		n.raft.Step(m)
 	}
 }
@@ -204,22 +216,23 @@ func (n *node) dispatch() {
 		if q.ID == 0 {
 			q.ID = rand.Uint64() | 1
 		}
-		if n.propose(q.command) == nil {
+		if !n.blocksWrites() && n.propose(q.command) == nil {
 			n.proposed[q.ID] = q
 		} else if n.proposed[q.ID] == nil {
 			q.answer(answer{status: 503})
 		}
 	}
 	n.queued = nil
-	if len(reads) == 0 {
+	if len(reads) == 0 || n.heldDispatch(reads) {
 		return
 	}
 	id := rand.Uint64()
-	n.asking[id] = &readBatch{reads: reads, sent: time.Now()}
+	n.asking[id] = &readBatch{reads: reads, sent: now()}
 	n.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, id))
 }
 
 func (n *node) handle(rd raft.Ready) {
+	n.heldReady(&rd)
 	if !raft.IsEmptyHardState(rd.HardState) {
 		n.hard = rd.HardState
 	}
@@ -265,16 +278,20 @@ func (n *node) handle(rd raft.Ready) {
 		if b.index > n.applied {
 			return false
 		}
-		for _, q := range b.reads {
-			if value, ok := n.state.Data[q.Key]; ok {
-				q.answer(answer{200, value})
-			} else {
-				q.answer(answer{status: 404})
-			}
-		}
+		n.answerReads(b.reads)
 		return true
 	})
 	n.raft.Advance(rd)
+}
+
+func (n *node) answerReads(reads []*request) {
+	for _, q := range reads {
+		if value, ok := n.state.Data[q.Key]; ok {
+			q.answer(answer{200, value})
+		} else {
+			q.answer(answer{status: 404})
+		}
+	}
 }
 
 func (n *node) leaderChanged(leader uint64) {
@@ -298,7 +315,7 @@ func (n *node) leaderChanged(leader uint64) {
 
 func (n *node) askAgain(age time.Duration) {
 	for id, b := range n.asking {
-		if time.Since(b.sent) >= age {
+		if now().Sub(b.sent) >= age {
 			n.queued = append(n.queued, b.reads...)
 			delete(n.asking, id)
 		}
@@ -307,7 +324,7 @@ func (n *node) askAgain(age time.Duration) {
 
 func (n *node) expire() {
 	n.askAgain(readRetry)
-	late := func(q *request) bool { return time.Now().After(q.deadline) || q.gone.Err() != nil }
+	late := func(q *request) bool { return now().After(q.deadline) || q.gone.Err() != nil }
 	for id, q := range n.proposed {
 		if late(q) {
 			q.answer(answer{status: 504})

@@ -26,9 +26,14 @@ func (n *node) tickTransfer() {
 	if q := n.transfer; q != nil {
 		if q.ticks++; q.ticks >= transferTicks {
 			n.endTransfer(504)
+			if mutant == "transfer-never-ends" { // only a new leader ends a transfer
+				n.transfer = q
+			}
 		}
 	}
 }
+
+func (n *node) blocksWrites() bool { return mutant == "transfer-never-ends" && n.transfer != nil }
 
 func (n *node) noticeSuccessor() {
 	if n.transfer != nil && n.leader != raft.None && n.leader != n.id {
