@@ -8,6 +8,11 @@ const mutants = (...names) => Object.fromEntries(names.map(name => [name, { envi
 const ring = (file, name, ...symptoms) => ({ [name]: { ...mutants(name)[name], file, symptoms } });
 const valueUndone = ['lost-write', 'old-value', 'stale-read', 'stale-or-lost', 'wrong-refusal'];
 const twoValuesChosen = [...valueUndone, 'lost-update', 'two-holders'];
+const hang = ['no-answer', 'writes-unavailable', 'replica-not-recovered', 'write-not-visible'];
+const diverged = [...twoValuesChosen, 'dirty-read', 'not-converged'];
+const procedures = (name, symptoms, system) => ({
+  [name]: { ...mutants(name)[name], ...system, file: '../raft/procedures.yaml', symptoms },
+});
 
 export const isCorrect = bug => /^none(-|$)/.test(bug);
 
@@ -25,6 +30,22 @@ export const stores = {
       'commit-old-term',
       'none',
     ),
+  },
+  procedures: {
+    election: /^.*became leader at term.*\n/gm,
+    bugs: {
+      ...procedures('change-twice', ['node-died']),
+      ...procedures('join-or-found', [...diverged, ...hang]),
+      ...procedures('restart-forgets-members', hang),
+      ...procedures('transfer-never-ends', hang),
+      ...procedures('none'),
+    },
+    heldOut: {
+      ...procedures('held-1', [...diverged, ...hang, 'node-died']),
+      ...procedures('held-2', ['node-died']),
+      ...procedures('held-3', hang, { nodes: 5 }),
+      ...procedures('held-4', valueUndone),
+    },
   },
   'in-sync': {
     election: /^.*became primary in epoch.*\n/gm,
