@@ -23,6 +23,8 @@ export const members = {
     if (member) await ask(context, 'cluster/member/remove', { ID: member['ID'] }, deadlineMs);
   },
   async add(context, node) {
+    // A member that has never started makes etcd refuse any addition, before it looks for a duplicate.
+    if (await listed(context, node)) return;
     const role = context.settings['join-as'] === 'learner' && { isLearner: true };
     const added = ask(context, 'cluster/member/add', { peerURLs: [peerUrl(node.peerAddress)], ...role }, deadlineMs);
     await added.catch((error: Error) => {
