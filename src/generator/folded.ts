@@ -20,6 +20,8 @@ export interface Fold<S, T> {
   readonly initial: S;
   /** Makes the value with this index, counted from 0 over all threads. Must be pure. */
   next(state: S, index: number, context: GeneratorContext): { readonly value: T; readonly state: S };
+  /** See `Step`. @default never */
+  withNext?(state: S): boolean;
   /** Must be pure, and return the same state when nothing changes. @default nothing does */
   after?(state: S, ended: Ended<T>): S;
 }
@@ -41,7 +43,8 @@ function remembering<S, T>(fold: Fold<S, T>, memory: Memory<S, T>): Generator<T>
     next(context) {
       const { value, state } = fold.next(memory.state, memory.index, context);
       const asked = noted<T | null>(memory.asked, context.thread, value, null);
-      return { kind: 'invoke', value, next: remembering(fold, { state, index: memory.index + 1, asked }) };
+      const next = remembering(fold, { state, index: memory.index + 1, asked });
+      return { kind: 'invoke', value, next, ...(fold.withNext?.(state) && { withNext: true }) };
     },
     after(event: OperationEvent, thread) {
       if (event.type === 'invoke' || !fold.after) return self;

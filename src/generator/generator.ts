@@ -20,8 +20,8 @@ export interface GeneratorContext {
 }
 
 export type Step<T> =
-  /** An operation for the thread that asked. */
-  | { readonly kind: 'invoke'; readonly value: T; readonly next: Generator<T> }
+  /** An operation for the thread that asked. With `withNext`, a limit on the rate lets the next one begin at the same time. */
+  | { readonly kind: 'invoke'; readonly value: T; readonly next: Generator<T>; readonly withNext?: true }
   /** Nothing for this thread now. The interpreter asks again after the next event, or at `until` if that is earlier. */
   | { readonly kind: 'pending'; readonly until: Nanos | null; readonly next: Generator<T> }
   /** Nothing for this thread any more. The run ends when every thread has been told so. */

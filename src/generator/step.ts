@@ -31,9 +31,7 @@ export function around<T>(
 ): Step<T> {
   if (step.kind === 'done') return step;
   const next = step.next === inner ? outer : wrap(step.next);
-  return step.kind === 'invoke'
-    ? { kind: 'invoke', value: step.value, next }
-    : { kind: 'pending', until: step.until, next };
+  return { ...step, next };
 }
 
 /** A copy of the array with one item replaced; the same array when nothing changes. */

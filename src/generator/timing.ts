@@ -78,18 +78,20 @@ interface Pace {
   readonly index: number;
   /** When the next operation is due; null before the first, which is due at once. */
   readonly due: Nanos | null;
+  /** Whether it may begin sooner. Later operations then wait longer. */
+  readonly mayBeEarly?: boolean | undefined;
 }
 
 function paced<T>(gap: (index: number, time: Nanos) => Nanos, pace: Pace, inner: Generator<T>): Generator<T> {
   const wrap = (changed: Generator<T>): Generator<T> => paced(gap, pace, changed);
   const self: Generator<T> = {
     next(context) {
-      const { index, due } = pace;
-      if (due !== null && context.time < due) return { kind: 'pending', until: due, next: self };
+      const { index, due, mayBeEarly } = pace;
+      if (due !== null && context.time < due && !mayBeEarly) return { kind: 'pending', until: due, next: self };
       const step = inner.next(context);
       if (step.kind !== 'invoke') return around(step, self, inner, wrap);
       const begin = due === null ? context.time : Math.max(due, context.time - catchUpNanos);
-      const after: Pace = { index: index + 1, due: begin + gap(index, context.time) };
+      const after: Pace = { index: index + 1, due: begin + gap(index, context.time), mayBeEarly: step.withNext };
       return { kind: 'invoke', value: step.value, next: paced(gap, after, step.next) };
     },
     after(event, thread) {

@@ -26,6 +26,8 @@ export interface WorkloadOptions {
   readonly concurrency: number;
   /** How many keys a workload with `isKeyed` uses at a time. @default as it sees fit */
   readonly activeKeys?: number | undefined;
+  /** See `Plan`. */
+  readonly keyAgeMs?: number | undefined;
   /** For the built-in workloads that take one. @default their usual keys */
   readonly shape?: KeyShape | undefined;
   /** With `shape`: keys that hold values from earlier runs on the cluster. @default none */

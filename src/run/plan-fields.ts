@@ -48,6 +48,7 @@ export const planFields = {
   concurrency: { scope: 'workload', replay: 'saved' },
   batchSize: { scope: 'workload', replay: 'saved' },
   activeKeys: { scope: 'workload', replay: 'saved' },
+  keyAgeMs: { scope: 'workload', replay: 'saved' },
   shape: { scope: 'workload', replay: 'saved' },
   valueBytes: { scope: 'workload', replay: 'saved' },
   isIncompressible: { scope: 'workload', replay: 'saved' },

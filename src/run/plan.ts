@@ -67,6 +67,8 @@ export interface Plan extends DataAndLoad {
   readonly batchSize?: number;
   /** How many keys are in use at a time. @default as the workload sees fit */
   readonly activeKeys?: number;
+  /** `conflicts` changes some keys up to this long after their creation, and reads all back. @default it changes only recent ones */
+  readonly keyAgeMs?: number;
   /** Gives the workload keys that live for the whole run. */
   readonly shape?: KeyShape;
   /** Pads register values to about this size. @default no padding */

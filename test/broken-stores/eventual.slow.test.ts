@@ -1,5 +1,6 @@
 /** Eventually consistent stores in simulated time: conflicts, late agreement, and agreement that does not last. */
 import { expect, test } from 'vitest';
+import { conflicts, conflictsWithDeletes } from '../../src/workloads/catalogue.ts';
 import { runStore } from './run-store.ts';
 import { except, healthy, type Store } from './stores.ts';
 
@@ -59,6 +60,29 @@ test.each<[string, Merge, string, string[]]>([
   if (violations.length === 0) expect(resultOf(run, consistency).stats.conflicts).toBeGreaterThan(5);
 });
 
+test.each([1, 2, 3, 4, 5])('equal timestamps need a tie-break (seed %i)', async seed => {
+  const firstOfEquals: Merge = arrived => arrived.toSorted((one, other) => other.writtenMs - one.writtenMs)[0];
+  const options = { ...eventual, consistency: 'last-write-wins', seed: String(seed), stableFor: '0s' };
+  expect((await runStore(replicated(firstOfEquals), options)).violations).toEqual(['not-converged']);
+  expect((await runStore(replicated(byTime), options)).verdict).toBe('pass');
+});
+
+test.each(['write', 'delete'].flatMap(f => [1, 2, 3].map(seed => [f, String(seed)])))(
+  'a lost %s of a key that is three seconds old is found (seed %s)',
+  async (lost, seed) => {
+    const store: Store = reference => {
+      const createdMs = new Map<unknown, number>();
+      return except(({ nowMs, phase, writes, invocation: { f, key } }) => {
+        if (writes && !createdMs.has(key)) createdMs.set(key, nowMs);
+        return phase === 'main' && f === lost && nowMs - createdMs.get(key) > 3_000 ? { type: 'ok' } : undefined;
+      })(reference);
+    };
+    const options = { ...eventual, workload: conflictsWithDeletes, seed, rate: 200, timeLimit: '8s', stableFor: '0s' };
+    expect((await runStore(store, options)).violations).toEqual(['lost-write']);
+    expect((await runStore(healthy, options)).verdict).toBe('pass');
+  },
+);
+
 test('a single copy passes, and no conflict is counted', async () => {
   const run = await runStore(healthy, eventual);
   expect([run.verdict, resultOf(run, 'eventual').stats.conflicts]).toEqual(['pass', 0]);
@@ -109,14 +133,22 @@ test.each(['lin-kv', 'g-set', 'write-once'])('%s reads a linearizable store only
   expect(finalReadsMs(run)).toBeLessThan(250);
 });
 
+const copy = { workload: { ...conflicts, name: 'copy' }, referenceOf: 'conflicts' };
+
+test('conflicts reads back every key, however many nodes there are', async () => {
+  const run = await runStore(healthy, { ...eventual, nodes: 9, rate: 2_500, stableFor: '0s' });
+  expect([run.verdict, resultOf(run, 'eventual').stats.keys > 300]).toEqual(['pass', true]);
+  expect(resultOf(run, 'eventual').summary).toMatch(/^[\d,]+ keys read back/);
+});
+
 test('a run reads back every key while that costs less than half of its operations', async () => {
-  const run = await runStore(healthy, { ...eventual, rate: 2_500, stableFor: '0s' });
+  const run = await runStore(healthy, { ...eventual, ...copy, rate: 2_500, stableFor: '0s' });
   expect([run.verdict, resultOf(run, 'eventual').stats.keys > 300]).toEqual(['pass', true]);
   expect(resultOf(run, 'eventual').summary).toMatch(/^[\d,]+ keys read back/);
 });
 
 test('a run with more keys than its final reads cover still passes', async () => {
-  const run = await runStore(healthy, { ...eventual, nodes: 9, rate: 2_500, stableFor: '0s' });
+  const run = await runStore(healthy, { ...eventual, ...copy, nodes: 9, rate: 2_500, stableFor: '0s' });
   expect([run.verdict, resultOf(run, 'eventual').stats.keys <= 300]).toEqual(['pass', true]);
   expect(resultOf(run, 'eventual').summary).toMatch(/^\d+ of /);
 });

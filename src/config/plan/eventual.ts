@@ -15,6 +15,9 @@ import {
 } from '../../workloads/catalogue.ts';
 import type { RunRequest } from '../request.ts';
 
+/** Longer than most faults of an audit. */
+const keyAgeMs = 8_000;
+
 /** The workloads for linearizable keys give way to `conflicts`, as does the default of a store that has keys. */
 export function workloadFor({ workload, consistency, described, shape }: RunRequest, usual: string): string | Workload {
   if (!isEventualLevel(consistency)) return workload ?? (shape === undefined ? usual : 'rw-kv');
@@ -27,13 +30,17 @@ export function workloadFor({ workload, consistency, described, shape }: RunRequ
 export function eventualConsistency(
   { consistency }: RunRequest,
   workload: Workload,
-): Pick<Plan, 'consistency' | 'isEventual'> | null {
+): Pick<Plan, 'consistency' | 'isEventual' | 'keyAgeMs'> | null {
   const hasLevel = workload.ownCheckers?.includes(eventual) && workload.checkers.includes(eventual.name);
   const level = consistency ?? (hasLevel ? eventual.name : '');
   if (!isEventualLevel(level)) return null;
   if (needsFreshReads(workload))
     throw conflict(`${workload.name} needs more than eventual consistency`, 'omit consistency, or run conflicts');
-  return { isEventual: true, ...(hasLevel && { consistency: level }) };
+  return {
+    isEventual: true,
+    ...(hasLevel && { consistency: level }),
+    ...(workload.name === conflicts.name && { keyAgeMs }),
+  };
 }
 
 /** With deletes if the client has them, and with the checker of the level. */

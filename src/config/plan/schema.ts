@@ -13,6 +13,7 @@ import type { BugPlan, Plan } from '../../run/plan.ts';
 import { fieldsWith } from '../../run/plan-fields.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
+import { isEventualLevel } from '../../workloads/catalogue.ts';
 import { describedSchema } from '../described/schema.ts';
 import { commandName } from '../evidence.ts';
 import { shapeSchema } from './key-shape.ts';
@@ -113,12 +114,16 @@ const oneRun = {
   network: z.enum(networkKinds).exactOptional(),
   attach: z.string().min(1).exactOptional(),
   topology: z.enum(topologyNames).exactOptional(),
-  consistency: z.string().refine(isConsistency, 'must list levels, such as sequential').exactOptional(),
+  consistency: z
+    .string()
+    .refine(text => isEventualLevel(text) || isConsistency(text), 'must list levels, such as sequential')
+    .exactOptional(),
   isConsistencyChosen: z.boolean().exactOptional(),
   concurrency: z.int().positive(),
   batchSize: z.int().positive().exactOptional(),
   isElastic: z.boolean().exactOptional(),
   activeKeys: z.int().positive().exactOptional(),
+  keyAgeMs: milliseconds.exactOptional(),
   shape: shapeSchema.exactOptional(),
   valueBytes: z
     .int()

@@ -118,6 +118,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
     nodes,
     concurrency,
     ...keyOptions(run),
+    keyAgeMs: plan.keyAgeMs,
     earlierKeys: data.earlierKeys,
     samples: data.cold?.values,
     isFlood: load.isFlood,
@@ -165,7 +166,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   });
   const used = inventory?.keys() ?? [...keys];
   // A workload that takes a new key for nearly every operation would spend longer on its final reads than on its faults.
-  const isAffordable = 2 * used.length * nodes.length <= invocations;
+  const isAffordable = (plan.keyAgeMs !== undefined && !plan.shape) || 2 * used.length * nodes.length <= invocations;
   return { keys: isAffordable ? used : keysForFinalReads(used), accounts, inventory, nextProcess, generator };
 }
 

@@ -2,15 +2,29 @@
  * The nodes walk through the same list of steps, each of which reads a key and then changes it. A step is either for all nodes, which
  * makes a conflict whichever way they are partitioned, or only for the first to arrive, so that its change has no rival.
  *
- * Every other step begins a new key, and the rest return to a recent one. Keys thus retire steadily, and later writes cannot hide
+ * Every other step begins a new key, and the rest return to an earlier one. Keys thus retire steadily, and later writes cannot hide
  * what a fault did to them. A node that falls behind skips steps, so it delays nobody.
+ *
+ * Of every eight keys:
+ *
+ *     0, 4   are shared, and changed again while they are recent
+ *     2, 6   are shared, and then left alone
+ *     1, 5   are changed exactly once more, up to `keyAgeMs` later, so that a fault falls between the two changes
+ *     3      is changed again while it is recent, without a rival
+ *     7      gets a volley: several clients write it at one instant, without a read. It is then left alone
+ *
+ * The plans of earlier releases have no `keyAgeMs`. They keep their steps: no key waits, or gets a volley.
  */
-import type { NodeName } from '../../base/names.ts';
+import type { Nanos, NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
+import { nanosPerMs } from '../../base/time.ts';
 import { folded } from '../../generator/folded.ts';
-import type { Generator } from '../../generator/generator.ts';
+import type { Generator, GeneratorContext } from '../../generator/generator.ts';
 import { noted } from '../../generator/step.ts';
+import type { WorkloadOptions } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
+
+type Options = Pick<WorkloadOptions, 'random' | 'keyAgeMs'>;
 
 interface Walk {
   /** The first step that no node has taken. */
@@ -18,6 +32,10 @@ interface Walk {
   readonly nextSteps: ReadonlyMap<NodeName | null, number>;
   /** By thread, the key that it has read and is about to change. */
   readonly visits: readonly (Visit | null)[];
+  /** The keys that await their second and last change. */
+  readonly aging: readonly { readonly key: number; readonly dueAt: Nanos }[];
+  /** So many further writes of this key follow at once. */
+  readonly volley?: { readonly key: number; readonly left: number };
 }
 
 interface Visit {
@@ -31,54 +49,92 @@ const deleteShare = 0.4;
 const mostStepsBehind = 8;
 const recentKeys = 40;
 const keysUntilChange = 6;
+const volleySize = 5;
 
 export function conflictingChanges(
-  random: Random,
+  options: Options,
   { canDelete }: { readonly canDelete: boolean },
 ): Generator<Invocation> {
   return folded<Walk, Invocation>({
-    initial: { front: 0, nextSteps: new Map(), visits: [] },
-    next(walk, index, { thread, node }) {
-      const visit = walk.visits[thread];
+    initial: { front: 0, nextSteps: new Map(), visits: [], aging: [] },
+    next(walk, index, context) {
+      const { thread, threads } = context;
+      const draw = options.random.fork('change', index);
+      const { volley, visits } = walk;
+      if (volley && volley.left > 0)
+        return {
+          value: write(volley.key, index, draw),
+          state: { ...walk, volley: { ...volley, left: volley.left - 1 } },
+        };
+      const visit = visits[thread];
       if (visit) {
-        const draw = random.fork('change', index);
-        // Values are unique but not increasing, or a store that keeps the greatest would pass.
-        const value =
-          canDelete && visit.exists && draw.chance(deleteShare)
-            ? { f: 'delete', key: visit.key, value: null }
-            : { f: 'write', key: visit.key, value: draw.chance(0.5) ? 2 * index : 999_999 - 2 * index };
+        const deletes = canDelete && visit.exists && draw.chance(deleteShare);
+        const value = deletes ? { f: 'delete', key: visit.key, value: null } : write(visit.key, index, draw);
         return { value, state: withVisit(walk, thread, null) };
       }
-      let step = Math.max(walk.nextSteps.get(node) ?? 0, walk.front - mostStepsBehind);
-      while (step < walk.front && !isShared(random, step)) step++;
-      const key = keyOf(random, step);
-      const moved = {
-        ...walk,
-        front: Math.max(walk.front, step + 1),
-        nextSteps: new Map(walk.nextSteps).set(node, step + 1),
-      };
+      const { key, moved } = takeStep(walk, context, options);
+      if (isVolley(options, key))
+        return {
+          value: write(key, index, draw),
+          state: { ...moved, volley: { key, left: Math.min(threads, volleySize) - 1 } },
+        };
       return { value: { f: 'read', key, value: null }, state: withVisit(moved, thread, { key, exists: false }) };
     },
-    after(walk, { completion: { type, value = null }, thread }) {
-      const visit = walk.visits[thread];
+    withNext: ({ volley }) => volley !== undefined && volley.left > 0,
+    after(walk, { completion: { type, value = null }, thread, value: { f } }) {
+      const visit = f === 'read' && walk.visits[thread];
       return visit && type === 'ok' && value !== null ? withVisit(walk, thread, { ...visit, exists: true }) : walk;
     },
   });
 }
 
-/** Odd keys are never shared, because an open conflict excuses the loss of later writes. */
-function isShared(random: Random, step: number): boolean {
-  return keyOf(random, step) % 2 === 0 && random.fork('shared', step).chance(sharedShare);
+/** Values are unique but not increasing, or a store that keeps the greatest would pass. */
+function write(key: number, index: number, draw: Random): Invocation {
+  return { f: 'write', key, value: draw.chance(0.5) ? 2 * index : 999_999 - 2 * index };
 }
 
-/** The keys 1, 5, 9 and so on get exactly one further change, so that no third one can hide its loss. */
-function keyOf(random: Random, step: number): number {
+function takeStep(
+  walk: Walk,
+  { node, time }: GeneratorContext,
+  options: Options,
+): { readonly key: number; readonly moved: Walk } {
+  const { random, keyAgeMs } = options;
+  let step = Math.max(walk.nextSteps.get(node) ?? 0, walk.front - mostStepsBehind);
+  while (step < walk.front && !isShared(options, step)) step++;
+  const key = keyOf(options, step);
+  const nextSteps = new Map(walk.nextSteps).set(node, step + 1);
+  const moved = { ...walk, front: Math.max(walk.front, step + 1), nextSteps };
+  if (keyAgeMs !== undefined && isChangedOnce(key)) {
+    // Half of the ages are in the first quarter, so that a short run has some.
+    const dueAt = time + random.fork('age', key).fraction() ** 2 * keyAgeMs * nanosPerMs;
+    return { key, moved: { ...moved, aging: [...walk.aging, { key, dueAt }] } };
+  }
+  // Only one node takes a step that returns to an odd key, so a key that is due can have its place.
+  const due = step % 2 === 1 && key % 2 === 1 && walk.aging.find(({ dueAt }) => dueAt <= time);
+  return due ? { key: due.key, moved: { ...moved, aging: walk.aging.filter(each => each !== due) } } : { key, moved };
+}
+
+/** Odd keys are never shared, because an open conflict excuses the loss of later writes. */
+function isShared(options: Options, step: number): boolean {
+  return keyOf(options, step) % 2 === 0 && options.random.fork('shared', step).chance(sharedShare);
+}
+
+function keyOf({ random, keyAgeMs }: Options, step: number): number {
   const newest = Math.floor(step / 2);
   if (step % 2 === 0) return newest;
-  const isChangedOnce = (key: number): boolean => key % 4 === 1;
-  if (isChangedOnce(newest - keysUntilChange)) return newest - keysUntilChange;
   const key = random.fork('key', step).integer(Math.max(0, newest - recentKeys), newest);
+  if (keyAgeMs !== undefined) return key % 2 === 0 ? key - (key % 4) : Math.max(0, key - ((key + 5) % 8));
+  if (isChangedOnce(newest - keysUntilChange)) return newest - keysUntilChange;
   return isChangedOnce(key) ? key - 1 : key;
+}
+
+/** No third change can hide the loss of the second. */
+function isChangedOnce(key: number): boolean {
+  return key % 4 === 1;
+}
+
+function isVolley({ keyAgeMs }: Options, key: number): boolean {
+  return keyAgeMs !== undefined && key % 8 === 7;
 }
 
 function withVisit(walk: Walk, thread: number, visit: Visit | null): Walk {

@@ -30,7 +30,7 @@ export const conflicts: BuiltInWorkload = {
   keyAccess: registerAccess,
   model: null,
   checkers: ['eventual', 'convergence'],
-  main: orShaped(({ random }) => conflictingChanges(random, { canDelete: false }), withRivals),
+  main: orShaped(options => conflictingChanges(options, { canDelete: false }), withRivals),
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
   finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
   accounts: registerEnding.accounts,
@@ -42,6 +42,6 @@ export const conflictsWithDeletes: BuiltInWorkload = {
   ...conflicts,
   audit: { rank: 1, needs: ['overwrite', 'delete'] },
   functions: ['read', 'write', 'delete'],
-  main: orShaped(({ random }) => conflictingChanges(random, { canDelete: true }), withRivals),
+  main: orShaped(options => conflictingChanges(options, { canDelete: true }), withRivals),
   selfTest: present(recreate.selfTest),
 };
