@@ -11,6 +11,8 @@ export interface ClusterNode {
   readonly port: string;
   /** Whether it is the node that was asked. */
   readonly isItself: boolean;
+  /** Of two claims to a slot, that with the higher one wins. */
+  readonly epoch: string;
   owns(slot: string): boolean;
 }
 
@@ -20,7 +22,7 @@ export function clusterNodes(reply: Reply): readonly ClusterNode[] {
 }
 
 function clusterNode(line: string): ClusterNode {
-  const [id = '', place = '', flags = '', , , , , , ...slots] = line.split(' ');
+  const [id = '', place = '', flags = '', , , , epoch = '', , ...slots] = line.split(' ');
   const [, address = '', port = ''] = /^(.*):(\d+)/.exec(place) ?? [];
   // Slots on their way are in brackets, and still belong to the node that they leave.
   const ranges = slots.filter(text => !text.startsWith('[')).map(text => text.split('-').map(Number));
@@ -28,6 +30,7 @@ function clusterNode(line: string): ClusterNode {
     id,
     address,
     port,
+    epoch,
     isItself: flags.split(',').includes('myself'),
     owns: slot => ranges.some(([low = 0, high = low]) => Number(slot) >= low && Number(slot) <= high),
   };

@@ -4,6 +4,7 @@
  *
  * Why there is one move at a time, and each ends only when all nodes know of it: a node claims its new slot with a number that it makes
  * up (its epoch), and a claim with a higher number wins. Of two that do not know of each other, one loses its slot and the keys in it.
+ * So they must know the new epoch too: the old owner is told of the move directly, even if it cannot hear the new one.
  *
  * A key never replaces one that is there already. Otherwise a copy that was delayed by a fault could arrive after newer writes.
  *
@@ -22,6 +23,11 @@ import type { Reply } from './resp.ts';
 
 type Ask = (...words: readonly string[]) => Promise<Reply>;
 
+interface Claim {
+  readonly node: NodeName | null;
+  readonly epoch: string | undefined;
+}
+
 /** So long a slot has two owners, that clients meet every stage. */
 const halfwayMs = 50;
 /** For the questions to one node, and until all nodes know of a move. */
@@ -39,15 +45,15 @@ export function slotControl(context: ClusterContext<unknown>, { withKeys }: Pick
     const answers = await Promise.allSettled(nodes.map(node => at(node, questions)));
     return answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []));
   };
-  const ownersOf = (slot: string): Promise<readonly (NodeName | null)[]> =>
+  const ownersOf = (slot: string): Promise<readonly Claim[]> =>
     atAll(async ask => {
       const owner = clusterNodes(await ask('CLUSTER', 'NODES')).find(node => node.owns(slot));
-      return owner ? nodeAt(owner.address, Number(owner.port)) : null;
+      return { node: owner ? nodeAt(owner.address, Number(owner.port)) : null, epoch: owner?.epoch };
     });
   return {
     inUse: async () => [...new Set((await atAll(slotsInUse)).flat())],
     async ownerOf(slot) {
-      const [owner = null, ...others] = await ownersOf(slot);
+      const [owner = null, ...others] = (await ownersOf(slot)).map(({ node }) => node);
       return others.every(other => other === owner) ? owner : null;
     },
     async move({ shard, from, to }) {
@@ -57,8 +63,8 @@ export function slotControl(context: ClusterContext<unknown>, { withKeys }: Pick
         return at(from, source => at(to, target => attempt(source, target), signal), signal);
       });
       const agreement = { clock, withinMs: deadlineMs, everyMs: 20 };
-      const isKnown = (owners: readonly unknown[]): boolean =>
-        owners.filter(owner => owner === to).length === nodes.length;
+      const isKnown = (claims: readonly Claim[]): boolean =>
+        claims.filter(({ node, epoch }) => node === to && epoch === claims[0]?.epoch).length === nodes.length;
       if (!isKnown(await repeatUntil(agreement, () => ownersOf(shard), isKnown)))
         throw new Error(`not all nodes say yet that slot ${shard} belongs to ${to}`);
     },

@@ -20,18 +20,20 @@ interface Node {
   owner: string;
   readonly keys: Map<string, string>;
   isImporting: boolean;
+  /** That of the owner, as far as this node has heard. */
+  epoch: number;
 }
 
 /** One slot with one key, which n1 has. Each node tells the others who has the slot. `refuses` may answer a command with an error. */
 async function cluster(refuses: (node: string, command: string) => string | null = () => null) {
   const state = new Map(
-    nodes.map(name => [name, { owner: 'n1', keys: new Map<string, string>(), isImporting: false }]),
+    nodes.map(name => [name, { owner: 'n1', keys: new Map<string, string>(), isImporting: false, epoch: 1 }]),
   );
   const at = (name: string): Node => state.get(name) as Node;
   at('n1').keys.set(key, '5');
 
   function answer(name: string, [command = '', ...words]: readonly string[]): Reply {
-    const { keys, owner, isImporting } = at(name);
+    const { keys, owner, isImporting, epoch } = at(name);
     const text = [command, ...words.slice(0, command === 'CLUSTER' ? 3 : 0)].join(' ');
     const refusal = refuses(name, text);
     if (refusal !== null) return { error: refusal };
@@ -50,7 +52,7 @@ async function cluster(refuses: (node: string, command: string) => string | null
       return Object.entries(addresses)
         .map(
           ([address, node]) =>
-            `id-${node} ${address}:6379@16379 ${node === name ? 'myself,' : ''}master - 0 0 1 connected ${node === owner ? '5 860-870 [866->-id-n2]' : '0-4'}\n`,
+            `id-${node} ${address}:6379@16379 ${node === name ? 'myself,' : ''}master - 0 0 ${epoch} connected ${node === owner ? '5 860-870 [866->-id-n2]' : '0-4'}\n`,
         )
         .join('');
     if (words[2] === 'IMPORTING') at(name).isImporting = true;
@@ -106,6 +108,15 @@ test('a move that was interrupted anywhere is finished by the same move, and the
       'n2',
     ]);
   }
+});
+
+test('a move is not over until the old owner has heard the new epoch, without which its next claim would lose', async () => {
+  const { shards, at } = await cluster();
+  at('n2').epoch = at('n3').epoch = 4;
+  await expect(shards().move(move)).rejects.toThrow('not all nodes');
+  at('n1').epoch = 4;
+  await shards().move(move);
+  expect(await shards().ownerOf(slot)).toBe('n2');
 });
 
 test('a slot that moves without its keys loses them', async () => {
