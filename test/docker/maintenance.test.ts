@@ -45,6 +45,7 @@ const quick = [
   },
 ];
 const slow = [
+  ...['etcd', 'nats', 'mongodb'].map(system => ({ name: system, system, nemesis: ['transfer-leadership'], ...long })),
   ...['redis', 'redis-cluster', 'postgres', 'mariadb', 'galera', 'mongodb'].map(system => ({
     name: system,
     system,

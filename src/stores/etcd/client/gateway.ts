@@ -20,8 +20,8 @@ export async function call(
   const answer = await connection.exchange(post(path, body), signal);
   if (answer.status !== 200) throw refusal(answer);
   const reply = parseJsonObject(answer.body);
-  // Defragmentation, and alarms in older versions, respond without a header.
-  if (!reply || !(reply['header'] || /^maintenance\/(defragment|alarm)$/.test(path)))
+  // Defragmentation, transfers, and alarms in older versions, respond without a header.
+  if (!reply || !(reply['header'] || /^maintenance\/(defragment|transfer-leadership|alarm)$/.test(path)))
     throw new Error(`unreadable response: ${answer.body.trim().slice(0, 200)}`);
   return reply;
 }

@@ -1,6 +1,6 @@
 /** etcd's maintenance API. No task writes a key, so every revision belongs to the workload. */
 import type { JsonObject } from '../../../base/json-object.ts';
-import { taskDeadlineMs } from '../../../runtime/maintenance.ts';
+import { taskDeadlineMs, transferTask } from '../../../runtime/maintenance.ts';
 import type { TaskContext, Tasks } from '../../../client/protocol.ts';
 
 type Context = TaskContext<unknown>;
@@ -27,6 +27,15 @@ export function etcdTasks(ask: Ask): Tasks<unknown> {
         await ask(context, 'maintenance/defragment', {}, taskDeadlineMs);
         const after = await status(context);
         return `from ${Number(before['dbSize'])} to ${Number(after['dbSize'])} bytes`;
+      },
+    },
+    [transferTask]: {
+      isOptIn: true,
+      async run(context) {
+        const { header } = await status({ ...context, node: context.successor });
+        const targetID = (header as JsonObject)['member_id'];
+        await ask(context, 'maintenance/transfer-leadership', { targetID }, answerMs);
+        return `${context.successor} took over`;
       },
     },
   };

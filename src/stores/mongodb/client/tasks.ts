@@ -1,6 +1,7 @@
 /** MongoDB's maintenance commands, on the workload's collection. */
 import type { Document } from 'mongodb';
 import type { Task, TaskContext, Tasks } from '../../../client/protocol.ts';
+import { transferTask } from '../../../runtime/maintenance.ts';
 import { collectionOf } from './client.ts';
 
 type Ask = (context: TaskContext<unknown>, command: Document) => Promise<Document>;
@@ -18,6 +19,14 @@ export function mongodbTasks(ask: Ask): Tasks<unknown> {
       () => ({ fsync: 1, $db: 'admin' }),
       () => 'fsync completed',
     ),
+    // The primary waits a second for a secondary to catch up, and is no candidate for two.
+    [transferTask]: {
+      ...task(
+        () => ({ replSetStepDown: 2, secondaryCatchUpPeriodSecs: 1, $db: 'admin' }),
+        () => 'stepped down',
+      ),
+      isOptIn: true,
+    },
     // A primary refuses without `force`.
     compact: task(
       compact => ({ compact, force: true }),

@@ -13,6 +13,7 @@ import { natsPort } from '../client/nats.ts';
 import { consumerName } from '../client/queue-client.ts';
 import { streamOf } from '../client/streams.ts';
 import { type NodeContext, portOf, type TaskContext } from '../../../client/protocol.ts';
+import { transferTask } from '../../../runtime/maintenance.ts';
 import type { Maintenance } from '../../../system/docker/maintenance.ts';
 import { fill, type Filler, fillerSubject, type OpenStream, purge } from './filler.ts';
 import { operator } from './members.ts';
@@ -41,6 +42,7 @@ export const maintenance: Maintenance<{ readonly 'step-down': 'metadata' | 'all'
         return 'the metadata leader stepped down';
       },
     },
+    [transferTask]: { isOptIn: true, run: context => stepDown(context, false) },
     purge: { run: async context => (await purgeBallast(context)) ?? (await purgeLitter(context)) },
     erase: {
       run: context =>
@@ -67,8 +69,10 @@ export const maintenance: Maintenance<{ readonly 'step-down': 'metadata' | 'all'
 };
 
 /** Replaces the leader of the stream or of its consumer. */
-function stepDown(context: TaskContext<unknown>): Promise<string> {
-  const isConsumer = context.workload === 'queue' && context.random.chance(0.5);
+function stepDown(
+  context: TaskContext<unknown>,
+  isConsumer = context.workload === 'queue' && context.random.chance(0.5),
+): Promise<string> {
   return onStream(context, answerMs, async ({ connection, stream: { name } }) => {
     await ask(
       connection,
