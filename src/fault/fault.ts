@@ -179,6 +179,8 @@ export interface StoreView {
   onElected(listener: (node: NodeName) => void): () => void;
   /** Calls the listener for every acknowledged write of any workload. */
   onAcknowledged(listener: (node: NodeName) => void): () => void;
+  /** The keys of the clients' latest requests. */
+  busyKeys?(): readonly string[];
 }
 
 /** One fault that is ready to begin. */

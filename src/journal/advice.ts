@@ -5,7 +5,7 @@ import type { Execution } from './execution.ts';
 import type { surveySchema } from './survey-schema.ts';
 
 export const adviceSchema = z.object({
-  option: z.enum(['slower', 'nodes']).describe('the option to change'),
+  option: z.enum(['slower', 'nodes', 'maintenance']).describe('the option to change'),
   text: z.string(),
   isFollowed: z.boolean().describe('whether the audit has already acted on it, with success'),
 });
@@ -13,9 +13,24 @@ export type Advice = z.infer<typeof adviceSchema>;
 
 type Survey = z.infer<typeof surveySchema>;
 
-export function adviceFrom(executions: readonly Execution[], survey?: Survey): Advice[] {
+interface Audited {
+  readonly survey?: Survey | undefined;
+  readonly lacksProcedures?: boolean | undefined;
+}
+
+const aboutProcedures: Advice = {
+  option: 'maintenance',
+  text: 'no change of members, transfer of leadership or shard move was tested, because none is described; see docs/guides/maintenance.md#procedures',
+  isFollowed: false,
+};
+
+export function adviceFrom(executions: readonly Execution[], { survey, lacksProcedures }: Audited = {}): Advice[] {
   const episodes = executions.filter(({ role }) => role === 'episode');
-  return [...aboutFailovers(episodes), ...[...aboutNodes(survey), ...aboutSize(episodes, survey)].slice(0, 1)];
+  return [
+    ...aboutFailovers(episodes),
+    ...[...aboutNodes(survey), ...aboutSize(episodes, survey)].slice(0, 1),
+    ...(lacksProcedures ? [aboutProcedures] : []),
+  ];
 }
 
 /** Only a custom store has a survey. The audit of a built-in one varies its size anyway. */

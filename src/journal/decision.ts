@@ -56,7 +56,10 @@ function adviceOf(journals: readonly Facts[]): readonly Advice[] {
   const executions = journals.flatMap(each => each.executions);
   const byName = groupBy(executions, ({ result }) => result.name);
   return [...byName].flatMap(([name, own]) => {
-    const advice = adviceFrom(own, audits.find(each => each.name === name)?.survey);
+    const advice = adviceFrom(
+      own,
+      audits.find(each => each.name === name),
+    );
     return byName.size === 1 ? advice : advice.map(each => ({ ...each, text: `${name}: ${each.text}` }));
   });
 }

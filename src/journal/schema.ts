@@ -70,6 +70,8 @@ const entries = {
   audit: auditRecordSchema.pick({ name: true, claims: true, workloads: true, faults: true, baseline: true }).extend({
     ...{ type: z.literal('audit'), ...stamp },
     ...{ needsFaults: z.boolean(), namedFaults: texts, namedWorkloads: texts },
+    /** Set if the configuration of a replicated store could describe a procedure, such as a shard move, and describes none. */
+    lacksProcedures: z.boolean().optional(),
     /** Both are set once the store has been surveyed. */
     survey: surveySchema.optional(),
     guessed: z.array(guessSchema).readonly().optional(),

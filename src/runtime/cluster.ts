@@ -370,8 +370,8 @@ export interface ShardMove {
 
 /** The parts into which a store divides its data. Each belongs to one node, and can move to another while clients use it. */
 export interface ShardControl {
-  /** The shards that hold data now. */
-  inUse(): Promise<readonly string[]>;
+  /** The shards that hold data now. `busyKeys` are those of the clients' latest requests. */
+  inUse(busyKeys?: readonly string[]): Promise<readonly string[]>;
   /** The node to which it belongs, according to all nodes that answer; null when they disagree. */
   ownerOf(shard: string): Promise<NodeName | null>;
   /**

@@ -30,6 +30,7 @@ export interface MaintenanceOffer {
   readonly transfersSnapshots: boolean;
   /** Whether it has `transferTask`, and reports its role. */
   readonly transfersLeadership?: boolean;
+  readonly movesShards?: boolean;
 }
 
 /** The longest that `run` and `outrun` take. */

@@ -44,7 +44,7 @@
     setup: [a]
     formed: a
     membership: {list: a, drain: [a], stop-first: true, remove: a, files: {/a: b}, add: a, replicate: a, spares: true}
-    maintenance: {tasks: {a: a, b: {command: a, log: a}}, thresholds: {a: [b]}, snapshot-transfer: {command: a, log: a}}
+    maintenance: {tasks: {a: a, b: {command: a, log: a}}, thresholds: {a: [b]}, snapshot-transfer: {command: a, log: a}, move-shard: {keys: a, owner: a, command: a}}
 - system:
     compose: [compose.yaml]
     jobs: [c]

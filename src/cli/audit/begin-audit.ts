@@ -12,6 +12,7 @@ import { decideJob } from '../../journal/decision.ts';
 import { problemOf } from '../../journal/obligations/words.ts';
 import { type EntryOf, entriesOfType } from '../../journal/schema.ts';
 import { type Asked, type Available, hostCapabilities } from '../../orchestrator/applicable/capabilities.ts';
+import { lacksProcedures } from '../../orchestrator/applicable/lacks-procedures.ts';
 import { appendSkipped } from '../../orchestrator/journal/append.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -116,6 +117,7 @@ function enter(pending: PendingAudit, { survey }: Audit, { journal }: Context): 
     namedFaults,
     namedWorkloads,
     needsFaults,
+    ...(lacksProcedures(survey.usable[0]) && { lacksProcedures: true }),
     ...(facts && { survey: facts, guessed: guesses }),
   });
 }

@@ -32,7 +32,7 @@ export async function surveyConfigured(request: RunRequest, options: RecoveryOpt
     lines = [
       ...(planned.notices ?? []).map(notice => ['skipped', hide(notice)] as const),
       ...factsInWords(facts).map(line => ['hint', line] as const),
-      ...adviceFrom([], facts).map(({ text }) => ['skipped', text] as const),
+      ...adviceFrom([], { survey: facts }).map(({ text }) => ['skipped', text] as const),
       ...broken.map(({ name, reason }) => ['failed', `${name}: ${reason}`] as const),
       works ? ['ok', 'the store serves the client'] : ['failed', 'no workload works'],
     ];

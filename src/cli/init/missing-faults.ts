@@ -23,6 +23,7 @@ const lines: Readonly<Partial<Record<Capability, string>>> = {
   clock: 'image: IMAGE',
   maintenance: 'maintenance: {tasks: {compact: COMMAND}}',
   'transfer-leadership': 'maintenance: {tasks: {transfer-leadership: COMMAND}}',
+  'move-shards': 'maintenance: {move-shard: {owner: COMMAND, command: COMMAND}}',
   'snapshot-transfer': 'maintenance: {snapshot-transfer: {command: COMMAND, log: TEXT}}',
 };
 

@@ -21,6 +21,18 @@ const task = either(
   [isJsonObject, block({ command, log }, { required: { command: '' } })],
 );
 const transfer = block({ command, log }, { required: { log: 'text that a node logs when it receives a snapshot' } });
+const ofMove = {
+  owner: 'a command that prints the name or address of the node that owns $ORDEAL_KEY',
+  command: 'a repeatable command that moves the shard of $ORDEAL_KEY to $ORDEAL_MEMBER',
+};
+const move = block(
+  {
+    keys: command.describe('a command that prints the values for $ORDEAL_KEY; by default, the keys that clients use'),
+    owner: command.describe(ofMove.owner),
+    command: command.describe(ofMove.command),
+  },
+  { required: ofMove },
+);
 
 export const maintenance = block({
   tasks: map(task, checkName).describe(
@@ -30,7 +42,10 @@ export const maintenance = block({
   'snapshot-transfer': transfer.describe(
     'the log text of a received snapshot, and optionally a command that forces one',
   ),
-}).transform(({ 'snapshot-transfer': given, ...others }) => withoutUndefined({ ...others, transfer: given }));
+  'move-shard': move.describe('commands for the fault move-shards'),
+}).transform(({ 'snapshot-transfer': given, 'move-shard': shards, ...others }) =>
+  withoutUndefined({ ...others, transfer: given, shards }),
+);
 
 const required = {
   list: 'a command that prints the names or addresses of the members',

@@ -144,6 +144,9 @@ const traits = {
       tasks: z.record(z.string(), z.strictObject({ command: nodeCommand, log: words.exactOptional() })).exactOptional(),
       thresholds: z.record(z.string(), words).exactOptional(),
       transfer: z.strictObject({ command: nodeCommand.exactOptional(), log: words }).exactOptional(),
+      shards: z
+        .strictObject({ keys: nodeCommand.exactOptional(), owner: nodeCommand, command: nodeCommand })
+        .exactOptional(),
     })
     .exactOptional(),
   membership: z

@@ -83,7 +83,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     inconclusive: standings.filter(isInconclusive).map(({ execution }) => listed(execution)),
     repeated: excused('replaced').map(listed),
     guesses: [...new Set(guesses.map(({ execution }) => guessInWords(execution.result.workload)))],
-    advice: adviceFrom(tests, audit.survey),
+    advice: adviceFrom(tests, audit),
     ...(audit.survey && { survey: audit.survey }),
     mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
     ...(functions && { functions }),

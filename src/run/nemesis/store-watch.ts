@@ -34,6 +34,8 @@ export interface ActiveFault extends Pick<FaultRecord, 'targets' | 'groups'> {
   readonly keys: Map<Key | null, boolean>;
 }
 
+const mostBusyKeys = 20;
+
 export class StoreWatch implements StoreView {
   /** The node that became leader last. It may have lost the role since. */
   lastElected: NodeName | null = null;
@@ -56,6 +58,7 @@ export class StoreWatch implements StoreView {
   private readonly active = new Map<number, ActiveFault>();
   private readonly electionListeners = new Set<(node: NodeName) => void>();
   private readonly servedListeners = new Set<(served: Served) => void>();
+  private readonly latestKeys: Key[] = [];
   private hadFault = false;
 
   constructor(options: WatchOptions) {
@@ -91,6 +94,14 @@ export class StoreWatch implements StoreView {
 
   onAcknowledged(listener: (node: NodeName) => void): () => void {
     return this.onServed(({ node, isWrite }) => (isWrite ? listener(node) : undefined));
+  }
+
+  busyKeys(): readonly string[] {
+    return this.latestKeys.map(String);
+  }
+
+  keyUsed(key: Key): void {
+    if (this.latestKeys.push(key) > mostBusyKeys) this.latestKeys.shift();
   }
 
   onServed(listener: (served: Served) => void): () => void {

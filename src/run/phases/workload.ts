@@ -144,7 +144,10 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
     firstProcess: waiting.nextProcess,
     onEvent(event) {
       if (event.type === 'invoke') {
-        for (const key of keysOf(workload, event)) keys.add(key);
+        for (const key of keysOf(workload, event)) {
+          keys.add(key);
+          store.keyUsed(key);
+        }
         pending.set(event.process, event);
         invocations++;
         store.requested(event);

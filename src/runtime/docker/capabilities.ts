@@ -68,6 +68,7 @@ export function groupedCapabilities({
   ...options
 }: GroupedOptions): Available & AvailableFaults {
   const offersOf = (nodes: readonly NodeName[]) => nodes.flatMap(node => maintained?.get(node) ?? []);
+  const movesShards = (nodes: readonly NodeName[]): boolean => offersOf(nodes).some(offer => offer.movesShards);
   const tasks = [...new Set(offersOf([...specs.keys()]).flatMap(offer => offer.tasks))];
   const of = (nodes: readonly NodeName[], hasClients: boolean): Available =>
     clusterCapabilities({
@@ -76,7 +77,7 @@ export function groupedCapabilities({
       members: nodes.some(node => replaceable.includes(node)),
       spares: nodes.some(node => growable.includes(node)),
       offers: offersOf(nodes),
-      hasShards: options.hasShards && hasClients,
+      hasShards: movesShards([...specs.keys()]) ? movesShards(nodes) : options.hasShards && hasClients,
       without: { ...withoutFunctions(nodes.map(node => untraced?.get(node))), ...options.without },
     });
   if (!groups) return { ...of([...specs.keys()], true), tasks };
@@ -119,7 +120,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ['clock', !unwrapped.some(({ by }) => by === 'nothing'), `${noWrapper}, and the image has no libfaketime`],
     ['strobe', unwrapped.length === 0, noWrapper],
     ['drift', unwrapped.length === 0, noWrapper],
-    ['move-shards', hasShards, 'the store has no shards, or ordeal cannot move them'],
+    ['move-shards', hasShards, 'the system does not define how to move shards: set maintenance.move-shard'],
     [
       'maintenance',
       offers.some(({ tasks }) => tasks.length > 0),

@@ -2,6 +2,7 @@
 import { mapValues } from '../../base/json-object.ts';
 import type { Command } from '../../runtime/command-result.ts';
 import type { DeclaredTask, LogTexts, Maintenance } from '../docker/maintenance.ts';
+import { commandShards, type DescribedShards } from './shards.ts';
 
 export interface DescribedMaintenance {
   /** They replace the tasks of a built-in client. */
@@ -9,6 +10,7 @@ export interface DescribedMaintenance {
   readonly thresholds?: Readonly<Record<string, LogTexts>>;
   /** Without a command, the workload's own writes must push the log beyond the isolated node. */
   readonly transfer?: { readonly command?: Command; readonly log: LogTexts };
+  readonly shards?: DescribedShards;
 }
 
 export interface DescribedTask {
@@ -16,10 +18,11 @@ export interface DescribedTask {
   readonly log?: LogTexts;
 }
 
-export function commandMaintenance({ tasks, transfer, ...others }: DescribedMaintenance): Maintenance<unknown> {
+export function commandMaintenance({ tasks, transfer, shards, ...others }: DescribedMaintenance): Maintenance<unknown> {
   return {
     ...others,
     ...(tasks && { tasks: mapValues(tasks, commandTask) }),
+    ...(shards && { shards: context => commandShards(shards, context) }),
     ...(transfer && {
       transfer: {
         log: transfer.log,

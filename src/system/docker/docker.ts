@@ -26,7 +26,7 @@ import type { DockerDescription } from './description.ts';
 import { graceMsWith, watchLogins } from './login.ts';
 import { missingNow, preparation, waitUntilFormed } from './formation.ts';
 import { groupsOf, reportsLeader } from './groups.ts';
-import { maintenanceControl } from './maintenance.ts';
+import { declaredShards, maintenanceControl } from './maintenance.ts';
 import { membersOf } from './members.ts';
 import { RunningGroups } from './running-groups.ts';
 import { dryCluster } from './usual-pod.ts';
@@ -116,6 +116,7 @@ async function startNodes(
   const { control, addressOf, ...members } = membersOf(description, settings, options);
   const contextOf = contextsFor(description, settings, { ...options, groups });
   const { readyDeadlineMs, shards } = description;
+  const ownShards = declaredShards(declared);
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
   const cluster: DockerCluster = await DockerCluster.start({
@@ -135,7 +136,9 @@ async function startNodes(
         cluster: of,
         context: signal => ({ ...contextOf(of, signal), ...maintained() }),
       }),
-    shards: shards && (of => shards(contextOf(of, neverAborted))),
+    shards: ownShards
+      ? of => ownShards(of, { ...contextOf(of, neverAborted), addressOf })
+      : shards && (of => shards(contextOf(of, neverAborted))),
     ready: (node, of, signal) =>
       description.hasOwnTests
         ? missingHealth(of, node)

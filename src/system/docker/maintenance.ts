@@ -8,10 +8,12 @@ import { hide } from '../../base/secrets/secrets.ts';
 import { sum } from '../../base/sum.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { ClusterContext, Task, TaskContext } from '../../client/protocol.ts';
+import type { Cluster, ShardControl } from '../../runtime/cluster.ts';
 import { type Command, type CommandControl, requireSuccess } from '../../runtime/command-result.ts';
 import { type MaintenanceControl, type TaskOptions, taskDeadlineMs } from '../../runtime/maintenance.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
+type Environment = Readonly<Record<string, string>>;
 
 /** A log line counts if it contains any of these. */
 export type LogTexts = readonly string[];
@@ -29,6 +31,15 @@ export interface Maintenance<S> {
     /** Whether the node that sends it logs this instead. @default false */
     readonly isLoggedBySender?: boolean;
   };
+  /** @default those of the protocol */
+  readonly shards?: (context: ShardContext) => ShardControl;
+}
+
+export interface ShardContext extends Pick<MaintenanceContext<unknown>, 'nodeAt' | 'addressOf' | 'clock'> {
+  /** The nodes of the group, without spares that have not joined. */
+  readonly members: () => readonly NodeName[];
+  /** Resolves with the command's output. Rejects if it fails. */
+  readonly run: (node: NodeName, command: Command, deadlineMs: number, environment?: Environment) => Promise<string>;
 }
 
 export interface DeclaredTask<S> extends Pick<Task<S>, 'isOptIn'> {
@@ -41,7 +52,7 @@ export interface DeclaredTask<S> extends Pick<Task<S>, 'isOptIn'> {
 
 export interface MaintenanceContext<S> extends TaskContext<S> {
   /** Runs a command in the node. Rejects if it fails. */
-  readonly exec: (command: Command, environment?: Readonly<Record<string, string>>) => Promise<void>;
+  readonly exec: (command: Command, environment?: Environment) => Promise<void>;
   /** At which the other nodes reach this one. */
   readonly addressOf: (node: NodeName) => string;
 }
@@ -115,6 +126,26 @@ export function maintenanceControl({ groups, cluster, context, addressOf }: Main
     },
   };
 }
+
+/** For the first group that declares how its shards move. Null if none does. */
+export function declaredShards(
+  groups: MaintenanceOptions['groups'],
+): ((cluster: ShardCluster, context: Omit<ShardContext, 'members' | 'run'>) => ShardControl) | null {
+  const { nodes = [], maintenance: { shards } = {} } = groups.find(group => group.maintenance?.shards) ?? {};
+  if (!shards) return null;
+  return (cluster, context) =>
+    shards({
+      ...context,
+      members: () => nodes.filter(node => !cluster.spares?.pending.has(node)),
+      async run(node, command, deadlineMs, environment = {}) {
+        const result = await cluster.commands.run(node, command, deadlineMs, { environment });
+        requireSuccess([command].flat().join(' '), result);
+        return hide(result.output);
+      },
+    });
+}
+
+type ShardCluster = MaintenanceOptions['cluster'] & Pick<Cluster, 'spares'>;
 
 function otherThan(node: NodeName, nodes: readonly NodeName[]): NodeName {
   return nodes.find(other => other !== node) ?? node;

@@ -86,6 +86,7 @@ function offerOf(group: GroupDescription): MaintenanceOffer {
   const { maintenance = {} } = group;
   return {
     tasks: listedTasks(maintenance),
+    movesShards: maintenance.shards !== undefined,
     transfersSnapshots: maintenance.transfer !== undefined,
     transfersLeadership: reportsLeader(group) && maintenance.tasks?.[transferTask] !== undefined,
   };

@@ -4,10 +4,13 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { present } from '../../../src/base/assert.ts';
 import { makePlan } from '../../../src/config/plan/plan.ts';
+import { planRun } from '../../../src/config/plan/plan-run.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { loadRunFile } from '../../../src/config/run-file.ts';
 import { requireCapabilities } from '../../../src/fault/kinds/catalogue.ts';
 import { systemFor } from '../../../src/config/systems.ts';
+import { adviceFrom } from '../../../src/journal/advice.ts';
+import { lacksProcedures } from '../../../src/orchestrator/applicable/lacks-procedures.ts';
 import { fillText } from '../../../src/system/described/placeholders.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-maintenance-'));
@@ -41,6 +44,23 @@ test.each([
 });
 
 test.each([
+  ['nodes: 3', true],
+  ['nodes: 3, maintenance: {tasks: {compact: x}}', true],
+  ['nodes: 1', false],
+  ['nodes: 3, maintenance: {tasks: {transfer-leadership: x}}', false],
+  ['nodes: 3, maintenance: {move-shard: {owner: x, command: y}}', false],
+  ['nodes: 3, data: /data, membership: {list: x, remove: y}', false],
+])('with %s, an audit names the lack of procedures: %s', async (keys, expected) => {
+  const file = join(directory, 'procedures.yaml');
+  writeFileSync(file, `system: {image: store, client: redis, ${keys}}`);
+  const planned = await planRun(loadRunFile(file, { environment: {} }).request);
+  const advice = adviceFrom([], { lacksProcedures: lacksProcedures(planned) });
+  expect(advice.map(({ option }) => option)).toEqual(expected ? ['maintenance'] : []);
+});
+
+test.each([
+  '{move-shard: {command: x}}',
+  '{move-shard: {owner: x}}',
   '{compact: x}',
   '{tasks: {any: x}}',
   '{tasks: {a: []}}',

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sleep } from '../../../src/base/time.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { everything, prepare } from '../prepare.ts';
@@ -56,6 +57,24 @@ test('rejects at the end when a shard stays halfway', async () => {
   expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
     message: expect.stringMatching(/s\d .* n\d: no route to host$/),
   });
+});
+
+test('an end that is repeated while the first still works never runs two attempts at once', async () => {
+  const [cluster, clock] = [everything(), new FakeClock()];
+  const fault = prepare({ cluster, clock, kind, targets: nodes });
+  let [running, most] = [0, 0];
+  cluster.before = async deed => {
+    if (deed !== 'move') return;
+    most = Math.max(most, ++running);
+    await sleep(clock, 500);
+    running--;
+    if (clock.now() < 3e9) throw new Error('no route to host');
+  };
+  await fault.begin();
+  await clock.until(1_000);
+  await clock.run(Promise.all([fault.end(), fault.end()]));
+  expect([most, cluster.log.length, cluster.broken()]).toEqual([1, 1, []]);
+  expect(await fault.effectAfterEnd?.()).toMatchObject({ tookEffect: true });
 });
 
 test('has no effect when the nodes name the old owner again', async () => {
