@@ -5,11 +5,12 @@
 import { orElse } from '../base/or-else.ts';
 import { faultNames } from '../config/claims.ts';
 import { allFaults } from '../config/nemesis/named-faults.ts';
-import { isNemesis, nemesisByName, unknownFault } from '../config/nemesis/nemesis.ts';
+import { hasProcedures, isNemesis, nemesisByName, unknownFault } from '../config/nemesis/nemesis.ts';
 import { atPlace, type RunRequest } from '../config/request.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
 import { roundKinds, usualRounds } from '../fault/rounds/rounds.ts';
 import type { Rounds } from '../fault/schedule.ts';
+import { kindNames } from '../orchestrator/applicable/moves.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { declaredFaults } from '../system/endpoints/command-fault.ts';
 import { planFor, type Subject } from './subject.ts';
@@ -42,6 +43,9 @@ export async function selectFaults(subject: Subject, flagged: readonly string[] 
   ];
   const plain = nemeses.filter(name => !hasUsualRounds(name, subject));
   if (plain.length < nemeses.length) faults.push(...roundKinds);
+  // One schedule may lack a procedure that cannot be repeated.
+  if (nemeses.some(hasProcedures))
+    faults.push(...kindNames(base.faults).filter(kind => faultKind(kind, base.faults).procedure));
   // Only the catalogue knows how to prepare for these.
   const dependent = scheduled.filter(kind => faultKind(kind, base.faults).audit?.after !== undefined);
   return {

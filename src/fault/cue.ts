@@ -7,6 +7,8 @@
 
 /** The conditions are awaited one after the other, in the order of these fields. */
 export interface Cue {
+  /** The procedures have finished their steps, and if no fault is left, the store accepts writes again. `withinMs` does not limit this. */
+  readonly settled?: true;
   /** A node has become leader. In a store without leaders, a node that no fault hits has acknowledged a write instead. */
   readonly election?: true;
   /** So many writes have been acknowledged. Those sent before the wait do not count, since every replica may have them. */

@@ -21,6 +21,7 @@ import type { AwaitedState } from './awaited-state.ts';
 import { type Cued, withCues } from './cue.ts';
 import type { LinkTable } from './link-table.ts';
 import type { Tolerances } from './tolerance.ts';
+import type { Procedure } from './procedure.ts';
 
 /** A kind of fault. Optional fields have defaults in `kinds/catalogue.ts`. */
 export interface FaultKind extends Importable {
@@ -40,6 +41,8 @@ export interface FaultKind extends Importable {
   readonly leavesDamage?: boolean;
   /** By how much a timer that a node sets during the fault may fire late afterwards. For a clock fault, this needs `claims.expiry`. @default 0 */
   readonly delaysTimersMs?: (parameters: Parameters, forMs?: number) => number;
+  /** Set for an operator's procedure. The round `procedures` then interrupts it with other faults. */
+  readonly procedure?: Procedure;
   /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
   readonly addsMember?: boolean;
   /**
@@ -166,6 +169,8 @@ export interface FaultContext {
   readonly store?: StoreView;
   /** Whether the fault reacts to the store, and so must be in force before its next message arrives. @default false */
   readonly isUrgent?: boolean;
+  /** Whether another fault is acting on a node that this one has not `reserved`. @default never */
+  readonly isTaken?: (node: NodeName) => boolean;
   readonly claims?: Omit<Claims, 'except'> | undefined;
   /** How many nodes the store can lose. @default the largest minority of each group */
   readonly tolerances?: Tolerances | undefined;
@@ -199,6 +204,8 @@ export interface Fault {
   readonly patienceMs?: number;
   /** How many nodes its end restarts, one after the other. They recover only after that. @default 0 */
   readonly restartsAtEnd?: number;
+  /** For a procedure: the targets that a fault which interleaves with it must leave alone now. @default all of them */
+  reserved?(): readonly NodeName[];
   /** Rejects when the fault could not be applied; then `end` cleans up. */
   begin(): Promise<void>;
   /** Measured while the fault lasts; called once, just before `end`. */
@@ -240,6 +247,11 @@ export interface ScheduledFault extends Cued {
   readonly failoverWithinMs?: number;
   /** What happens on a cluster that lacks a capability: the fault is omitted, or gets these parameters. @default the run fails */
   readonly ifUnavailable?: 'omit' | Parameters;
+  /**
+   * Set for a procedure and the faults that interrupt it. The schedule goes on while the procedure begins and ends, and none of them waits
+   * because another has taken a node down.
+   */
+  readonly interleaves?: true;
   /** No other fault may be active at the same time. */
   readonly alone?: true;
 }

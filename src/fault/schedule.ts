@@ -11,12 +11,14 @@
 import { assert, present } from '../base/assert.ts';
 import { OrdealError, type Place } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
+import { orElse } from '../base/or-else.ts';
 import type { Random } from '../base/random.ts';
-import type { NodeGroup } from '../runtime/cluster.ts';
+import type { AvailableFaults, NodeGroup } from '../runtime/cluster.ts';
 import type { AwaitedState } from './awaited-state.ts';
 import type { FaultKind, Parameters, ScheduledFault } from './fault.ts';
-import { faultKind } from './kinds/catalogue.ts';
-import type { RoundName } from './rounds/rounds.ts';
+import { faultKind, faultKinds, requireCapabilities } from './kinds/catalogue.ts';
+import type { ProcedureStep } from './rounds/procedures.ts';
+import { procedureRound, type RoundName } from './rounds/rounds.ts';
 import { scheduleRounds } from './rounds/schedule.ts';
 import type { Draft, Step } from './rounds/script.ts';
 import { checkAim, scopesOf, soleGroup, whyNotIn } from './scope.ts';
@@ -87,6 +89,8 @@ export interface ExpandOptions extends Tolerances {
   readonly nodes: readonly NodeName[];
   /** Fault kinds of the user, which the nemesis may name. */
   readonly ownKinds?: readonly FaultKind[];
+  /** What the system offers, which decides on its procedures. @default everything */
+  readonly available?: AvailableFaults | undefined;
 }
 
 /**
@@ -170,10 +174,32 @@ function expandRounds(
   const nodes = replicasIn(groups.filter(each => each.name === (group ?? each.name)));
   // A custom kind of the same name may mean something else.
   const allows = (step: Step): boolean =>
-    !ownKinds?.some(kind => kind.name === step.kind) && whyNotAnywhere({ ...step, ...aim }, options) === null;
-  const drafts = nodes.length > 1 ? scheduleRounds({ ...options, names, nodes, allows, overlap }) : [];
+    !ownKinds?.some(kind => kind.name === step.kind && !kind.procedure) &&
+    whyNotAnywhere({ ...step, ...aim }, options) === null;
+  const procedures = names.includes(procedureRound) ? proceduresOf(options) : [];
+  if (names.every(each => each === procedureRound) && !(overlap && procedures.some(allows)))
+    throw new OrdealError(`${name} needs a procedure that this cluster can run, and faults that may overlap`, {
+      code: 'FAULT_IMPOSSIBLE',
+      hint: 'describe one, such as system.membership: docs/guides/maintenance.md',
+    });
+  const drafts = nodes.length > 1 ? scheduleRounds({ ...options, names, nodes, allows, overlap, procedures }) : [];
   if (drafts.length === 0) throw impossible(`${name} needs several replicas that can be partitioned, paused or killed`);
   return drafts.map(draft => ({ ...draft, ...aim }));
+}
+
+function proceduresOf({ ownKinds = [], available }: ExpandOptions): ProcedureStep[] {
+  return [...new Set([...ownKinds, ...faultKinds].map(({ name }) => name))].flatMap(kind => {
+    const { procedure, audit, schema, defaultTarget } = faultKind(kind, ownKinds);
+    if (!procedure) return [];
+    return (audit?.variants ?? [{}]).flatMap(variant =>
+      orElse(() => {
+        const parameters = schema.parse(variant.parameters ?? {}) as Parameters;
+        const step = { kind, target: variant.target ?? defaultTarget(parameters), parameters };
+        if (available) requireCapabilities([{ id: 1, beginMs: 0, endMs: 1, ...step }], available, ownKinds);
+        return [{ ...step, procedure }];
+      }, []),
+    );
+  });
 }
 
 /** The nodes of the group that most likely replicates the data: preferably one that has a leader and clients. */

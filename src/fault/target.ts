@@ -26,6 +26,8 @@ export const targetWords = {
     'the node that became leader last, even if an earlier leader has not noticed; without leaders, each node in turn',
   followers: 'one follower at the start of the fault; any node when no leader is known',
   'last:voter': 'one node that is neither `last:elected` nor isolated by another fault',
+  'last:changed':
+    'the node that the latest procedure acts on, such as a member that leaves or joins; before that, any node',
   all: 'every node',
   random: 'at least one node, but not all of them, chosen by the seed',
 } as const;

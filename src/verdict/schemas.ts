@@ -78,6 +78,11 @@ export const stakesSchema = z.object({
   isLeaderUnknown: z.boolean().optional().describe('the roles named no single leader, so its changes were not counted'),
   partitions: z.int(),
   contested: z.int().describe('partitions in which one side acknowledged writes while the other was asked'),
+  procedures: z
+    .array(z.object({ kind: z.string(), count: z.int(), overlapped: z.int() }))
+    .readonly()
+    .optional()
+    .describe('the procedures that took effect, and how many of them a partition, kill or pause overlapped'),
 });
 
 export const phasesSchema = z

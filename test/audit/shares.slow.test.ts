@@ -43,8 +43,8 @@ const kindsOf = ({ moves = [] }) => moves.map(({ kind }) => kind);
 const etcd = await spaceOf({ system: 'etcd' });
 
 test('each source gets its share of the measured time, however wrong its estimates are', () => {
-  const names = ['elections', 'recipes', 'volleys', 'swarms'];
-  const factors = fc.array(fc.double({ min: 0.5, max: 3, noNaN: true }), { minLength: 4, maxLength: 4 });
+  const names = ['elections', 'procedures', 'recipes', 'volleys', 'swarms'];
+  const factors = fc.array(fc.double({ min: 0.5, max: 3, noNaN: true }), { minLength: 5, maxLength: 5 });
   fc.assert(
     fc.property(fc.nat(), factors, (seed, factor) => {
       const costOf = ({ source, timeLimitMs }) => factor[names.indexOf(source)] * (timeLimitMs + 5_000);
@@ -60,7 +60,32 @@ test('each source gets its share of the measured time, however wrong its estimat
 test.each(['etcd', 'nats', 'zookeeper'])('%s begins with elections, which get half of ten minutes', async system => {
   const turns = turnsWithin(await spaceOf({ system }));
   expect(turns[0].source).toBe('elections');
-  expect(timeOf(turns, 'elections')).toBeGreaterThan(285_000);
+  expect(timeOf(turns, 'elections') + timeOf(turns, 'procedures')).toBeGreaterThan(285_000);
+  expect(timeOf(turns, 'elections')).toBeGreaterThan(285_000 / 2);
+});
+
+test('faults interrupt procedures within two minutes, and every kind of them within half an hour', () => {
+  const turns = turnsWithin(etcd, { budgetMs: 1_800_000 }).filter(({ source }) => source === 'procedures');
+  expect(turns[0].atMs).toBeLessThan(120_000);
+  const proceduresIn = ({ moves }) =>
+    moves.flatMap(({ kind, procedure }) => (procedure && kind !== 'grow' ? kind : []));
+  expect(new Set(turns.flatMap(proceduresIn))).toEqual(new Set(proceduresIn(etcd)));
+});
+
+test('an audit keeps the overlap that a nemesis asks for', async () => {
+  using place = new Workplace();
+  const file = join(place.out, 'both.yaml');
+  const faults = '[{fault: partition, shape: isolate, for: 1s..3s}, {fault: replace-member, for: 3s}]';
+  writeFileSync(file, `hypothesis: It holds.\nswarm: {choose: 2, gap: 300ms..1s, at-once: 2}\nfaults: ${faults}`);
+  const subject = await subjectOf('', { seed: '1', system: 'etcd' });
+  const { space } = await survey(subject, await selectFaults(subject, [file]));
+  const turns = turnsWithin(space, { budgetMs: 200_000, omitted: ['crash-states'] });
+  const own = turns.filter(turn => kindsOf(turn).includes('replace-member'));
+  expect(own).not.toEqual([]);
+  for (const { schedule } of own) {
+    const [member, cut] = ['replace-member', 'partition'].map(name => schedule.find(({ kind }) => kind === name));
+    expect(Math.max(member.beginMs, cut.beginMs)).toBeLessThan(Math.min(member.endMs, cut.endMs));
+  }
 });
 
 test('wherever episodes end, every round begins once, in its order', () => {
@@ -200,7 +225,7 @@ test.each(roundNames)('an audit that is limited to the round %s injects only the
   const own = (await planSchedule(subject, [file])).plan.schedule.map(sortOf);
   const sameSize = episodes.filter(({ nodes }) => nodes === subject.base.plan.nodes.length);
   expect(own).toEqual(expect.arrayContaining(sameSize.flatMap(({ schedule }) => schedule.map(sortOf))));
-  expect(episodes.map(({ source }) => source)).toContain('elections');
+  expect(episodes.map(({ source }) => source)).toContain(round === 'procedures' ? round : 'elections');
 });
 
 test('the guide has the shares of the code', async () => {
@@ -217,9 +242,8 @@ test.each([
 ])('a store with the command %s has elections of five nodes in %i ms: %s', async (command, budgetMs, expected) => {
   const text = `system: {image: kv, nodes: 3, command: ${command}, client: etcd}`;
   const space = await spaceOf(parseRunFile(text, 'ordeal.yaml', { environment: {} }).request, { budgetMs });
-  expect(turnsWithin(space, { budgetMs }).some(({ source, nodes }) => source === 'elections' && nodes === 5)).toBe(
-    expected,
-  );
+  const turns = turnsWithin(space, { budgetMs, omitted: ['procedures'] });
+  expect(turns.some(({ source, nodes }) => source === 'elections' && nodes === 5)).toBe(expected);
 });
 
 test.each([2, 3, 4, 5, 7])('a custom store of %i nodes is never audited with fewer', async nodes => {

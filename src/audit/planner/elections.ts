@@ -5,7 +5,7 @@
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { scaled } from '../../fault/fault.ts';
-import { type RoundName, usualRounds } from '../../fault/rounds/rounds.ts';
+import { procedureRound, type RoundName, usualRounds } from '../../fault/rounds/rounds.ts';
 import { dealer, scheduleRounds } from '../../fault/rounds/schedule.ts';
 import type { Step } from '../../fault/rounds/script.ts';
 import { randomTuning, usualSetup } from './candidates.ts';
@@ -33,11 +33,14 @@ export class Elections implements Source {
   /** The decks last for the whole audit, so that short episodes together have every round. */
   private readonly deal: ReturnType<typeof dealer>;
   private readonly longestMs: number;
+  /** Its rounds, unless the user names others. Procedures have a source of their own. */
+  private readonly usual: readonly RoundName[];
   private turn = 0;
   /** The rounds that earlier episodes did not reach. They come first. */
   private readonly postponed: RoundName[] = [];
 
-  constructor(random: Random, longestMs = 90_000) {
+  constructor(random: Random, longestMs = 90_000, usual = usualRounds) {
+    this.usual = usual;
     // A slow store may get only one episode, so chance must not decide which rounds that has.
     this.deal = dealer(random, usualRounds.length);
     this.longestMs = longestMs;
@@ -47,7 +50,8 @@ export class Elections implements Source {
     const { space, random, allows, omits } = context;
     const setup = this.setupFor(context);
     const nodes = setup && space.replicas?.[setup.nodes];
-    const { names: wanted = usualRounds, ...aim } = space.rounds ?? {};
+    const { names: asked = this.usual, ...aim } = space.rounds ?? {};
+    const wanted = asked.filter(name => (name === procedureRound) === this.usual.includes(procedureRound));
     const names = wanted.filter(name => !omits(name) && (name !== 'catch-up' || space.loads.includes('saturated')));
     if (!setup || !nodes || nodes.length < 2 || names.length === 0) return null;
 
@@ -63,6 +67,9 @@ export class Elections implements Source {
       nodes,
       random,
       deal: this.deal,
+      procedures: space.moves.flatMap(({ kind, aim: { target, parameters }, procedure, isBuiltIn }) =>
+        procedure && isBuiltIn !== undefined ? { kind, target, parameters, procedure } : [],
+      ),
       mayOverrun: true,
       nextRound: () => this.postponed.shift(),
       onRound: (name, afterMs) => rounds.push({ name, afterMs: slowly(afterMs) }),
@@ -94,7 +101,7 @@ export class Elections implements Source {
   /** An episode ends early if the store hangs or fails. A bug in one round must not keep the later ones from ever running. */
   noteEnd({ rounds = [], schedule }: Episode, begun: ReadonlySet<number>): void {
     const reachedMs = Math.max(...schedule.filter(({ id }) => begun.has(id)).map(({ beginMs }) => beginMs));
-    const missed = rounds.filter(({ afterMs }) => afterMs >= reachedMs);
+    const missed = rounds.filter(({ name, afterMs }) => afterMs >= reachedMs && name !== procedureRound);
     this.postponed.unshift(...missed.map(({ name }) => name));
   }
 
@@ -124,9 +131,11 @@ export class Elections implements Source {
 
 /** A variant that shows that the step is selected, available and claimed. The faults of other nemeses stand only for themselves. */
 function moveLike({ kind, parameters, target }: Step, setup: Setup, { moves, rounds }: Space): Move | undefined {
-  const own = moves.filter(move => move.kind === kind && (move.isBuiltIn || rounds) && !move.when);
+  const own = moves.filter(move => move.kind === kind && (move.isBuiltIn || move.procedure || rounds) && !move.when);
   const like = own.find(move => move.aim.parameters['shape'] === parameters['shape'] && fits(move, setup));
-  return like && own.every(canMix) ? { ...like, aim: { target, parameters } } : undefined;
+  // The round keeps apart the procedures that are not safe together.
+  const mixes = (move: Move): boolean => (move.procedure ? !move.isExcepted : canMix(move));
+  return like && own.every(mixes) ? { ...like, aim: { target, parameters } } : undefined;
 }
 
 function witnesses(workload: WorkloadChoice, space: Space, random: Random): readonly WorkloadChoice[] {

@@ -3,6 +3,7 @@
  * known trouble sets, and lets the modifiers change the episode. It is pure: the space, the seed and the feedback decide everything.
  */
 import type { Random } from '../../base/random.ts';
+import { procedureRound } from '../../fault/rounds/rounds.ts';
 import { onlyShard, type Shard } from '../../orchestrator/episodes/draw.ts';
 import { Recipes } from '../recipes/recipes.ts';
 import { overheadMs } from './coverage.ts';
@@ -61,6 +62,7 @@ export class Planner {
     this.elections = new Elections(this.random.fork('elections'), longestMs);
     this.sources = {
       elections: this.elections,
+      procedures: new Elections(this.random.fork('procedures'), longestMs, [procedureRound]),
       recipes: this.recipes,
       'crash-states': crashStates,
       volleys: new Volleys(),
@@ -129,7 +131,7 @@ export class Planner {
     const episodeMs = usualTurnMs[isReplicated(this.space) ? 'replicated' : 'single'] * this.space.slower;
     const dueAt = (name: SourceName): number => {
       const usualMs = this.sources[name]?.usualMs ?? episodeMs;
-      return ((this.spentMs.get(name) ?? 0) + usualMs / 2) / shareOf(name, this.space);
+      return ((this.spentMs.get(name) ?? 0) + usualMs / 2) / shareOf(name, this.space, this.omitted);
     };
     const due = sourceNames.filter(name => !this.omitted.includes(name)).map(name => ({ name, at: dueAt(name) }));
     return due

@@ -2,12 +2,15 @@
  * The whole order of priorities of an audit. Each source of episodes gets its share of the measured time from the first minute. A source
  * that has nothing for the store leaves its share to the others.
  */
+import { procedureRound } from '../../fault/rounds/rounds.ts';
 import { kindsIn } from './choices.ts';
 import { isReplicated, type Space } from './space.ts';
 
 const percent = {
   /** Long episodes with many changes of leader and of majority, under partitions, kills and pauses. */
   elections: { replicated: 52, single: 0 },
+  /** The same, but the faults interrupt the procedures that the store describes. See `shareOf`. */
+  procedures: { replicated: 26, single: 0 },
   /** Every workload and fault kind, and combinations that have revealed bugs. Each night continues the list. */
   recipes: { replicated: 27, single: 30 },
   /** Restarts from the states that a crash could leave on the disk. */
@@ -23,8 +26,17 @@ const percent = {
 export type SourceName = keyof typeof percent;
 export const sourceNames = Object.keys(percent) as readonly SourceName[];
 
+/** A store with fewer kinds of procedures gets a part of their share. Elections give up the time, since those rounds change the leader too. */
+const kindsForFullShare = 3;
+const yieldedToProcedures = 22 / 52;
+
 /** Between 0 and 1. Volleys test their kind best, so they get more in an audit of few kinds. */
-export function shareOf(source: SourceName, space: Space): number {
+export function shareOf(source: SourceName, space: Space, omitted: readonly string[] = []): number {
+  if (space.rounds?.names.every(name => name === procedureRound)) return Number(source === 'procedures');
   const usual = percent[source][isReplicated(space) ? 'replicated' : 'single'] / 100;
+  const procedures = omitted.includes('procedures') ? [] : space.moves.filter(({ procedure }) => procedure);
+  const portion = Math.min(1, kindsIn(procedures).length / kindsForFullShare);
+  if (source === 'procedures') return usual * portion;
+  if (source === 'elections') return usual * (1 - yieldedToProcedures * portion);
   return source === 'volleys' ? Math.max(usual, 1 / Math.max(1, kindsIn(space.moves).length)) : usual;
 }

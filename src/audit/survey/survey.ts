@@ -178,6 +178,7 @@ async function surveyFaults(
   const whyNot = (move: Move): string | null =>
     whyExcluded(move) ??
     (byOverlay.includes(move) ? null : whyUnavailable(move, usual, direct)) ??
+    (move.during && whyUnavailable(move.during, usual, direct)) ??
     (workloadsFor(move).length > 0 ? null : 'it applies to none of the workloads');
   const placed = (move: Move): Move => ({
     ...move,

@@ -126,7 +126,8 @@ function announce(audit: Audit, context: Context): Audit {
   const { workloads, faults } = audit.survey;
   const counts = `${countOf(usable(workloads), 'workload')}, ${countOf(usable(faults), 'fault kind')}`;
   say(`auditing ${audit.names[0]}: ${counts}, seed ${context.journal.header.seed}`, context);
-  say(`a first pass takes about ${showHours(audit.planner.firstPassMs())} with one job`, context);
+  const passMs = audit.planner.firstPassMs();
+  if (passMs < Infinity) say(`a first pass takes about ${showHours(passMs)} with one job`, context);
   return audit;
 }
 

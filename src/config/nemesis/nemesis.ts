@@ -6,10 +6,12 @@ import { basename, join, resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
 import { faultFamilies } from '../../base/claims.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import { packageFile } from '../../base/package-files.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import { faultKinds } from '../../fault/kinds/catalogue.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
+import { procedureRound } from '../../fault/rounds/rounds.ts';
 import type { Nemesis } from '../../fault/schedule.ts';
 import type { AvailableFaults } from '../../runtime/cluster.ts';
 import { commandNemesis } from '../../system/endpoints/command-fault.ts';
@@ -54,6 +56,12 @@ export function nemesisByName(
 export function isNemesis(name: string, declared: readonly DescribedFault[] = []): boolean {
   const whole = /\.ya?ml$/i.test(name) ? name : name.replace(/@[^@/]+$/, '');
   return /\.ya?ml$/i.test(whole) || commandNemesis(name, declared) !== null || nemesisNames().includes(whole);
+}
+
+/** Whether it has the round that interrupts procedures. Its faults then depend on what the system offers. */
+export function hasProcedures(name: string): boolean {
+  const body = orElse(() => nemesisByName(name).body, null);
+  return body?.type === 'rounds' && body.names.includes(procedureRound);
 }
 
 /** Names the random stream of one of these nemeses. A file goes by its name alone; further files of that name are numbered. */

@@ -22,7 +22,7 @@ import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { descriptionOf, systemFor } from '../systems.ts';
 import { oldReleaseNotices } from '../../system/docker/old-release.ts';
 import type { System } from '../../system/system.ts';
-import { isNemesis } from '../nemesis/nemesis.ts';
+import { hasProcedures, isNemesis } from '../nemesis/nemesis.ts';
 import { savedPolicy } from '../policy.ts';
 import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
@@ -50,7 +50,7 @@ async function planChoices(choices: CompatibleRequest, toRun: boolean): Promise<
   const { quarantine, leaveRunning, ...request } = await withExtensions(choices);
   const asked = await attachedRequest(request);
   const options = { request, quarantine, leaveRunning, toRun, notices: faultKeyNotices(choices as RunRequest) };
-  const namesKinds = asked.plan === undefined && asked.nemesis?.some(name => !isNemesis(name));
+  const namesKinds = asked.plan === undefined && asked.nemesis?.some(name => !isNemesis(name) || hasProcedures(name));
   if (!namesKinds) return await planAsked(asked, options);
   // Which faults a family stands for depends on the system, which only a plan can ask.
   const { plan, system, workload } = await planAsked({ ...asked, nemesis: [] }, options);

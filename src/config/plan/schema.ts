@@ -23,6 +23,7 @@ const names = z.array(z.string().min(1));
 
 const parameters = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 const cue = z.strictObject({
+  settled: z.literal(true).exactOptional(),
   election: z.literal(true).exactOptional(),
   writes: z.int().nonnegative().exactOptional(),
   everyNode: z.literal(true).exactOptional(),
@@ -107,6 +108,7 @@ const oneRun = {
       failoverWithinMs: milliseconds.exactOptional(),
       beginsOn: cue.exactOptional(),
       endsOn: cue.exactOptional(),
+      interleaves: z.literal(true).exactOptional(),
       alone: z.literal(true).exactOptional(),
     }),
   ),

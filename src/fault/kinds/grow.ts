@@ -15,6 +15,7 @@ export const grow: FaultKind = {
   name: 'grow',
   summary: 'adds a node that was never a member; the cluster is founded without it',
   audit: { family: 'maintenance', rank: 3, isExclusive: true, variants: [{ forMs: 8_000 }] },
+  procedure: { changes: 'members', works: 'at-begin', isOnce: true },
   holds: 'process',
   forgets: 'nothing',
   addsMember: true,
@@ -49,6 +50,7 @@ function growth({ cluster, targets }: FaultContext): Fault | null {
     // The time of one start to get ready, and that of another for its replicas.
     patienceMs: patienceMs + 2 * readyDeadlineMs,
     restartsAtEnd: 2,
+    reserved: () => [],
     begin: () => spares.join(node),
     effect,
     end: () => spares.join(node),

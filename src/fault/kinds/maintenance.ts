@@ -31,6 +31,7 @@ export const maintenance: FaultKind = {
     ],
   },
   runsUserCommands: true,
+  procedure: { changes: 'storage', works: 'throughout' },
   holds: 'tasks',
   forgets: 'nothing',
   schema,

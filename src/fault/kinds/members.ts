@@ -21,6 +21,7 @@ export const replaceMember: FaultKind = {
   name: 'replace-member',
   summary: 'removes a member from the cluster, deletes its data, and adds it as a new member at the end',
   audit: { family: 'maintenance', variants: [{ target: 'primaries' }, { target: 'followers' }] },
+  procedure: { changes: 'members', works: 'at-both-ends' },
   holds: 'disk',
   forgets: 'disk',
   changesTopology: true,
@@ -107,6 +108,7 @@ function replacement({ cluster, targets }: FaultContext): Fault {
     patienceMs: targets.length * (patienceMs + readyDeadlineMs),
     // A new member gets the time of one start to get ready, and that of another for its replicas.
     restartsAtEnd: 2 * targets.length,
+    reserved: () => [],
     begin: () =>
       inTurn(async () => {
         for (const node of targets) if (!isOver) await leave(node);

@@ -17,6 +17,7 @@ import { scopeOf } from '../scope.ts';
 export const moveShards: FaultKind = {
   name: 'move-shards',
   summary: 'moves shards of the targets to other nodes while clients use them',
+  procedure: { changes: 'shards', works: 'throughout' },
   holds: 'shards',
   forgets: 'nothing',
   changesTopology: true,

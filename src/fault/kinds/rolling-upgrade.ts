@@ -12,7 +12,7 @@
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
-import { sleep } from '../../base/time.ts';
+import { repeatUntil, sleep } from '../../base/time.ts';
 import type { VersionControl } from '../../runtime/cluster.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { effectOnAll } from '../node-fault.ts';
@@ -37,6 +37,7 @@ export const rollingUpgrade: FaultKind = {
       { parameters: { back: true }, forMs: 20_000 },
     ],
   },
+  procedure: { changes: 'versions', works: 'throughout', isOnce: true },
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,
@@ -49,7 +50,7 @@ export const rollingUpgrade: FaultKind = {
 
 const graceMs = 10_000;
 
-function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseMs, back }: Options): Fault {
+function rollingUpgradeFault({ cluster, targets, clock, isTaken }: FaultContext, { pauseMs, back }: Options): Fault {
   const versions = present(cluster.versions, 'the cluster has the capability upgrade');
   const stop = new AbortController();
   /** What the nodes ran before. */
@@ -58,11 +59,16 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
   const changed = new Set<NodeName>();
   let rolling = Promise.resolve();
   let failure = '';
+  let restarting: readonly NodeName[] = targets.slice(0, 1);
 
   async function restartWith(version: 'old' | 'new', node: NodeName): Promise<void> {
+    const limits = { clock, withinMs: graceMs + (cluster.readyDeadlineMs ?? graceMs), everyMs: 50 };
+    const reserve = async (): Promise<boolean> => (restarting = isTaken?.(node) ? [] : [node]).length > 0;
+    if (!(await repeatUntil(limits, reserve, Boolean))) throw new Error(`another fault is acting on ${node}`);
     await cluster.processes.terminate?.(node, graceMs);
     await versions.choose(node, version);
     await revive(cluster.processes, node);
+    restarting = [];
   }
   async function upgrade(node: NodeName): Promise<void> {
     images.set(node, await versions.image(node));
@@ -81,6 +87,7 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
     targets,
     patienceMs: graceMs + (cluster.readyDeadlineMs ?? graceMs),
     restartsAtEnd: targets.length,
+    reserved: () => restarting,
     async begin() {
       const [first, ...others] = targets;
       const begun = upgrade(present(first));
@@ -104,6 +111,7 @@ function rollingUpgradeFault({ cluster, targets, clock }: FaultContext, { pauseM
     async end() {
       stop.abort();
       await rolling;
+      restarting = targets;
       // A node that does not get ready with the new version must not hide that by going back.
       await forEachNode(targets, node => revive(cluster.processes, node));
       for (const node of back ? changed : []) {

@@ -21,6 +21,7 @@ export const snapshotTransfer: FaultKind = {
   summary: 'isolates a node until it can catch up only by a snapshot, then reconnects it',
   // A store that does not claim to survive partitions does not claim to survive this one.
   audit: { family: 'partition', rank: 1, variants: [{ target: 'followers' }, { target: 'primaries' }] },
+  procedure: { changes: 'storage', works: 'at-both-ends' },
   holds: 'links',
   forgets: 'nothing',
   // Built-in stores keep a shorter log for it.

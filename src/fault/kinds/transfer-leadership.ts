@@ -23,6 +23,7 @@ export const transferLeadership: FaultKind = {
   audit: { rank: 1, variants: [{ forMs: 3_000 }, { parameters: { everyMs: 20 }, forMs: 3_000 }] },
   isOptIn: true,
   runsUserCommands: true,
+  procedure: { changes: 'leader', works: 'throughout' },
   holds: 'tasks',
   forgets: 'nothing',
   schema,

@@ -32,8 +32,10 @@ export const rounds = {
   rotation,
   random: randomFaults,
 } as const satisfies Record<string, (context: RoundContext) => void>;
-export type RoundName = keyof typeof rounds;
-export const roundNames = Object.keys(rounds) as [RoundName, ...RoundName[]];
+/** See `procedures.ts`. */
+export const procedureRound = 'procedures';
+export type RoundName = keyof typeof rounds | typeof procedureRound;
+export const roundNames = [...Object.keys(rounds), procedureRound] as readonly string[] as [RoundName, ...RoundName[]];
 
 /** The rounds of an audit. They are those of `nemesis/elections.yaml`. */
 export const usualRounds: readonly RoundName[] = [
@@ -44,18 +46,21 @@ export const usualRounds: readonly RoundName[] = [
 export const roundKinds: readonly string[] = ['partition', 'kill', 'pause', 'delay'];
 
 const electionMs = 1_500;
-const leader = 'last:elected';
+export const leader = 'last:elected';
 const voter = 'last:voter';
 
-const cut = (target: string, more: Step['parameters'] = {}): Step => ({
+export const cut = (target: string, more: Step['parameters'] = {}): Step => ({
   kind: 'partition',
   target,
   parameters: { shape: 'isolate', ...more },
 });
-const reset = (target: string): Step => ({ ...cut(target, { reject: true }), ifUnavailable: { shape: 'isolate' } });
+export const reset = (target: string): Step => ({
+  ...cut(target, { reject: true }),
+  ifUnavailable: { shape: 'isolate' },
+});
 const oneWay = (target: string, direction: string): Step => cut(target, { shape: 'one-way', direction });
 const split = (shape: string): Step => cut('all', { shape });
-const kill = (target: string): Step => ({ kind: 'kill', target, parameters: {} });
+export const kill = (target: string): Step => ({ kind: 'kill', target, parameters: {} });
 const pause = (target: string): Step => ({ kind: 'pause', target, parameters: {} });
 
 /** A silent cut delivers what was under way late, and a reset loses it. */
@@ -69,7 +74,7 @@ const ousters: readonly (readonly Step[])[] = [
 ];
 
 /** The leader is away until its successor has acknowledged writes. */
-function failover(steps: readonly Step[], { script, random }: RoundContext): void {
+export function failover(steps: readonly Step[], { script, random }: RoundContext): void {
   const ousted = steps.filter(script.allows).map(step => script.begin(step));
   if (ousted.length === 0) return;
   script.until(elected({ writes: 3, thenMs: random.integer(200, 400) }), electionMs);
@@ -135,7 +140,7 @@ function cutSpares({ script, random, nodes, overlap }: RoundContext): void {
 }
 
 /** Equal delays would always give messages the same order. Slow links also leave time to act between two of them. */
-function slowLinks({ script, random, overlap }: RoundContext): void {
+export function slowLinks({ script, random, overlap }: RoundContext): void {
   if (!overlap) return;
   for (const target of ['all', 'one']) {
     const parameters = { delayMs: random.integer(30, 70), jitterMs: 0 };
@@ -164,7 +169,7 @@ function mayRestartVoter({ script, deal }: RoundContext): void {
   if (deal('restart', [true, false]) && !isNodeDown) restart(voter, script);
 }
 
-function restart(target: string, script: Script): void {
+export function restart(target: string, script: Script): void {
   const down = script.begin(kill(target));
   script.wait(100);
   script.end(down);

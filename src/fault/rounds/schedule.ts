@@ -3,6 +3,7 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Cue } from '../cue.ts';
+import { procedureRounds, type ProcedureStep } from './procedures.ts';
 import { type RoundContext, type RoundName, rounds } from './rounds.ts';
 import { type Draft, Script, type Step } from './script.ts';
 
@@ -10,6 +11,8 @@ export interface RoundsOptions {
   readonly names: readonly RoundName[];
   readonly nodes: readonly NodeName[];
   readonly allows: (step: Step) => boolean;
+  /** Those that the store describes. @default none */
+  readonly procedures?: readonly ProcedureStep[];
   /** Whether two faults may be active at once. */
   readonly overlap: boolean;
   readonly random: Random;
@@ -37,6 +40,7 @@ const leastShare = 0.6;
 export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
   const { names, nodes, allows, overlap, random, timeLimitMs, deal = dealer(random.fork('decks')) } = options;
   const faults: Draft[] = [];
+  const all = { ...rounds, procedures: procedureRounds(options.procedures?.filter(allows) ?? []) };
   const usableMs = Math.max(timeLimitMs / 2, timeLimitMs - tailMs);
   let timeMs = 0;
   // Rounds whose faults are not allowed take no time, so the count is limited too.
@@ -45,7 +49,7 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     if (faults.length === 0) script.wait(leadMs);
     else script.until(recovery, recoveryMs);
     const name = options.nextRound?.() ?? deal(roundDeck, names);
-    rounds[name]({ script, nodes, overlap, deal, random: random.fork('round', count) });
+    all[name]({ script, nodes, overlap, deal, random: random.fork('round', count) });
     script.endAll();
     if (script.faults.length === 0) continue;
 

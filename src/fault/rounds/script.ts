@@ -2,7 +2,7 @@
 import type { Cue } from '../cue.ts';
 import type { ScheduledFault } from '../fault.ts';
 
-export type Step = Pick<ScheduledFault, 'kind' | 'target' | 'parameters' | 'ifUnavailable'>;
+export type Step = Pick<ScheduledFault, 'kind' | 'target' | 'parameters' | 'ifUnavailable' | 'interleaves'>;
 export type Draft = Omit<ScheduledFault, 'id'>;
 
 /** Stands for a fault that has begun. It is null if the fault is not allowed, and ending it then does nothing. */

@@ -1,11 +1,12 @@
 /** A fault with everything decided but its time. */
-import type { FaultVariant, ScheduledFault } from '../../fault/fault.ts';
+import type { FaultKind, FaultVariant, ScheduledFault } from '../../fault/fault.ts';
 import type { FaultStep } from '../../fault/schedule.ts';
 import type { NamedFault } from '../../verdict/scope.ts';
 
 /** One way to inject a fault kind. */
 export interface Move
   extends NamedFault,
+    Pick<FaultKind, 'procedure'>,
     Pick<FaultStep, 'forMs' | 'when'>,
     Pick<FaultVariant, 'tries' | 'comesInVolleys' | 'load'> {
   readonly aim: Omit<ScheduledFault, 'id' | 'beginMs' | 'endMs' | 'kind' | 'when'>;

@@ -61,8 +61,25 @@ export function movesOf(name: string, planned: PlannedRun, variants?: readonly F
 /** Of faults that differ only in numbers, so many are kept. */
 const samples = 3;
 
-/** The distinct faults of a long schedule, with the durations that they have in it. */
+/** The distinct faults of a long schedule. One that needs an episode to itself brings along each fault that overlaps it there. */
 export function scheduledMoves(schedule: readonly ScheduledFault[], own: readonly FaultKind[]): readonly Move[] {
+  return distinctMoves(schedule, own).flatMap(move => {
+    if (!move.isExclusive) return [move];
+    const same = schedule.filter(({ kind, target }) => kind === move.kind && target === move.aim.target);
+    const overlapping = schedule.filter(
+      fault =>
+        !fault.alone &&
+        !fault.interleaves &&
+        !same.includes(fault) &&
+        same.some(each => each.beginMs < fault.endMs && fault.beginMs < each.endMs),
+    );
+    const pairs = distinctMoves(overlapping, own).map(during => ({ ...move, during }));
+    return pairs.length > 0 ? pairs : [move];
+  });
+}
+
+/** With the durations that they have in the schedule. */
+function distinctMoves(schedule: readonly ScheduledFault[], own: readonly FaultKind[]): readonly Move[] {
   const alike = groupBy(schedule, fault =>
     JSON.stringify(fault, (_, value: unknown) => (typeof value === 'number' ? 0 : value)),
   );
@@ -81,7 +98,10 @@ export function scheduledMoves(schedule: readonly ScheduledFault[], own: readonl
 function traitsOf(
   kind: FaultKind,
   parameters: Parameters,
-): Pick<Move, 'kind' | 'family' | 'alsoInjects' | 'rank' | 'isExclusive' | 'crashes' | 'isMild' | 'needsFreshCluster'> {
+): Pick<
+  Move,
+  'kind' | 'family' | 'alsoInjects' | 'rank' | 'isExclusive' | 'crashes' | 'isMild' | 'needsFreshCluster' | 'procedure'
+> {
   const { rank = 2, isExclusive = kind.forgets === 'disk', isMild = false } = kind.audit ?? {};
   return {
     ...namesOf(kind, parameters),
@@ -89,6 +109,7 @@ function traitsOf(
     isExclusive,
     isMild,
     needsFreshCluster: kind.needsFreshCluster ?? false,
+    ...(kind.procedure && { procedure: kind.procedure }),
     crashes: kind.forgets !== 'nothing',
   };
 }

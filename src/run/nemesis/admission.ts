@@ -61,6 +61,8 @@ export class Admission {
   private readonly active = new Map<number, ActiveFault>();
   private readonly budget: DamageBudget;
   private hasAnswered: boolean;
+  /** See the target `last:changed`. A procedure that runs alongside another does not count. */
+  private lastChanged: NodeName | undefined;
   /** How many tests wait for the end of the active faults. Until then no other begins, */
   private calming = 0;
   /** nor until this time. */
@@ -141,7 +143,7 @@ export class Admission {
     if (time.nowMs() > latestMs) return 'it could not start on time';
     const active = [...this.active.values()];
     const other =
-      inTheWay({ planned, holds: kind.holds }, active) ??
+      inTheWay({ ...kind, planned }, active) ??
       active.find(each => conflicts([planned, each.planned], this.options.ownKinds));
     if (other) return `${nameOf(other.planned, other.nodes)} was not over yet`;
     return this.choose({ planned, kind, primaries, states });
@@ -193,10 +195,11 @@ export class Admission {
     const { cluster, clock, links, store } = this.options;
     const random = this.options.random.fork('fault', id);
     const harmed = changesNodes(kind.holds) ? [...this.active.values()] : [];
-    const down = takesDown(kind.holds) ? harmed.filter(({ holds }) => takesDown(holds)) : [];
+    const down = takesDown(kind.holds) && !planned.interleaves ? harmed.filter(({ holds }) => takesDown(holds)) : [];
     const stopped = takesDown(kind.holds) ? members.filter(node => isStoppedByDamage(states.get(node))) : [];
     const away = target === 'last:voter' ? members.filter(node => store.isCutOff(node)) : [];
-    const busy = [...harmed.flatMap(({ nodes }) => nodes), ...stopped, ...joining, ...away];
+    const held = harmed.flatMap(({ nodes, reserved }) => (planned.interleaves && reserved ? reserved() : nodes));
+    const busy = [...held, ...stopped, ...joining, ...away];
     const request = { kind, target, scope };
     const isUnsuited = (node: NodeName): number =>
       Number(busy.includes(node) || primaries.includes(node) !== aimsAtLeader(target));
@@ -205,7 +208,8 @@ export class Admission {
       .shuffle(members)
       .toSorted((a, b) => isUnsuited(a) - isUnsuited(b));
     const spared = this.budget.spared(request, preference);
-    const chosen = resolveTarget(target, {
+    const aim = target === 'last:changed' ? members.find(node => node === this.lastChanged) : undefined;
+    const chosen = resolveTarget(aim ?? target, {
       nodes: members,
       busy: new Set([...busy, ...spared]),
       down: new Set(
@@ -227,6 +231,7 @@ export class Admission {
           links,
           store,
           isUrgent: planned.beginsOn?.election === true,
+          isTaken: node => [...this.active].some(([other, { nodes }]) => other !== id && nodes.includes(node)),
           target,
           targets,
           scope,
@@ -239,8 +244,17 @@ export class Admission {
     );
     if (!fault) return kind.whyNothing;
     this.budget.spend(request, targets);
-    this.active.set(id, { planned, holds: kind.holds, nodes: changesNodes(kind.holds) ? targets : [] });
-    return { planned, kind, fault, note };
+    return this.enter({ planned, kind, fault, note }, targets);
+  }
+
+  private enter(admitted: AdmittedFault, targets: readonly NodeName[]): AdmittedFault {
+    const { planned, kind, fault } = admitted;
+    const { holds, procedure } = kind;
+    const nodes = changesNodes(holds) ? targets : [];
+    if (procedure && ![...this.active.values()].some(other => other.procedure)) [this.lastChanged] = targets;
+    const reserved = (): readonly NodeName[] => fault.reserved?.() ?? nodes;
+    this.active.set(planned.id, { planned, holds, nodes, reserved, ...(procedure && { procedure }) });
+    return admitted;
   }
 
   private async ask<T>(question: () => Promise<T>, withoutAnswer: T): Promise<T> {

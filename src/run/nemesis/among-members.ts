@@ -50,10 +50,12 @@ export function amongMembers(groups: readonly NodeGroup[], request: MemberReques
   if (kind.needsFreshCluster || kind.leavesDamage || kind.forgets === 'disk') return notYet;
   if (namesIn(planned.target)?.some(node => absent.includes(node))) return notYet;
   const hasBegun = (node: NodeName): boolean => down.includes(node) || cluster.spares?.pending.get(node) !== 'waiting';
-  const joining = takesDown(kind.holds) ? spares.filter(hasBegun) : [];
+  const joining = takesDown(kind.holds) || planned.interleaves ? spares.filter(hasBegun) : [];
   const counts = (node: NodeName): boolean => !absent.includes(node) || joining.includes(node);
   const members = groups.map(group => ({ ...group, nodes: group.nodes.filter(counts) }));
   const nodeCount = cluster.nodes.length - all.filter(node => !counts(node)).length;
   const why = whyNotIn(members, { kind, request: planned, nodeCount });
-  return why === null ? { scope: members.map(({ nodes }) => nodes), joining } : `${why}, and ${notYet}`;
+  return why === null
+    ? { scope: members.map(({ nodes }) => nodes), joining: planned.interleaves ? [] : joining }
+    : `${why}, and ${notYet}`;
 }

@@ -32,6 +32,8 @@ export interface CueOptions {
   /** Called if it still serves nothing then. */
   readonly onHang: () => void;
   readonly inject: (fault: ScheduledFault) => void;
+  /** Resolves when the steps that were planned before this time have been taken. */
+  readonly settle: (beforeMs: number) => Promise<void>;
   /** Ends a fault before its time. */
   readonly withdraw: (id: number) => Promise<void>;
 }
@@ -175,6 +177,8 @@ export class Cues {
 
   private async take(step: Step): Promise<void> {
     const { store } = this.options;
+    if (step.cue.settled) await this.options.settle(step.atMs);
+    if (step.cue.settled && !store.hasActiveFault) await this.endOfOutage(({ isWrite }) => isWrite);
     const servedBefore = store.servedCount;
     await this.wait(step);
     if (step.cue.everyNode && !store.hasActiveFault && store.servedCount === servedBefore) await this.endOfOutage();
@@ -227,11 +231,11 @@ export class Cues {
   }
 
   /** Another restart or election may repair a cluster that hangs, and the checks after healing would then never see that. */
-  private async endOfOutage(): Promise<void> {
+  private async endOfOutage(isSign: (request: Served) => boolean = () => true): Promise<void> {
     const { clock, signal, store, outageLimitMs, onHang } = this.options;
     if (outageLimitMs === undefined || signal.aborted) return;
     using limit = signalAfter(clock, outageLimitMs);
-    await served(store, () => true, AbortSignal.any([signal, limit.signal]));
+    await served(store, isSign, AbortSignal.any([signal, limit.signal]));
     this.endedInOutage = limit.signal.aborted || signal.aborted;
     if (limit.signal.aborted) onHang();
   }

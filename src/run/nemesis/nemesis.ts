@@ -15,6 +15,7 @@
 import { once } from 'node:events';
 import { present } from '../../base/assert.ts';
 import type { Nanos, NodeName } from '../../base/names.ts';
+import type { Stakes } from '../../base/stakes.ts';
 import { sleep, withDeadline } from '../../base/time.ts';
 import { requireStates, stateQuestion } from '../../fault/awaited-state.ts';
 import {
@@ -35,6 +36,7 @@ import { Admission, type AdmissionOptions, type AdmittedFault, overBefore } from
 import { type CueOptions, Cues } from './cues.ts';
 import { type FailoverOptions, Failovers } from './failovers.ts';
 import { deadlines, endDeadlineMs, healCluster, isHealed, unhealed } from './heal.ts';
+import { countInterruptions, type Span } from './interruptions.ts';
 import type { LedgerLine } from './ledger.ts';
 import { changesNodes, nameOf, takesDown } from './overlap.ts';
 import { type PendingChange, settleChanges } from './pending.ts';
@@ -94,6 +96,10 @@ export class RunningNemesis implements AsyncDisposable {
   private readonly pending = new Map<number, PendingChange>();
   /** For each fault that has begun: resolves when it is over. */
   private readonly ends: Promise<void>[] = [];
+  /** For each fault that has started to begin: resolves when it has begun. */
+  private readonly begins: Promise<unknown>[] = [];
+  /** When the procedures, partitions and outages that took effect were under way. */
+  private readonly spans: Span[] = [];
   /** By id, the faults whose time has come. */
   private readonly runs = new Map<number, { readonly done: Promise<void>; readonly withdrawn: AbortController }>();
   /** Aborted, and replaced, to end the active faults. */
@@ -125,6 +131,7 @@ export class RunningNemesis implements AsyncDisposable {
       failovers: this.failovers,
       onHang: () => this.finished.abort(),
       inject: planned => this.inject(planned),
+      settle: beforeMs => this.settle(beforeMs),
       withdraw: id => this.withdraw(id),
     });
     if (options.answered && options.slackMs)
@@ -142,6 +149,11 @@ export class RunningNemesis implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.heal();
+  }
+
+  get stakes(): Stakes {
+    const procedures = countInterruptions(this.spans);
+    return { ...this.store.stakes, ...(procedures.length > 0 && { procedures }) };
   }
 
   /** The storage faults whose nodes never recovered, with their effects. The history lacks those, because these faults have no end. */
@@ -192,6 +204,12 @@ export class RunningNemesis implements AsyncDisposable {
     await this.runs.get(id)?.done;
   }
 
+  private async settle(beforeMs: number): Promise<void> {
+    await Promise.all(this.begins);
+    for (const { id, endMs } of this.options.schedule)
+      if (endMs < beforeMs && this.open.has(id)) await this.runs.get(id)?.done;
+  }
+
   private async endAndRepair(): Promise<void> {
     this.finished.abort();
     await this.done;
@@ -218,6 +236,8 @@ export class RunningNemesis implements AsyncDisposable {
       return error.message;
     });
     if (typeof admitted === 'string') return this.skip(planned, admitted);
+    // The faults that interrupt a procedure must hit whoever leads by then.
+    const stopWatching = isInterleaved(admitted) ? this.store.onElected(() => undefined) : undefined;
     // A fault of which something is left holds back others for good.
     const end = this.carryOut(admitted).then(
       isUndone => (isUndone ? this.admission.leave(planned.id) : undefined),
@@ -228,10 +248,12 @@ export class RunningNemesis implements AsyncDisposable {
     );
     this.ends.push(end);
     await end;
+    stopWatching?.();
   }
 
   /** Returns whether nothing is left of the fault. */
-  private async carryOut({ planned, kind, fault, note }: AdmittedFault): Promise<boolean> {
+  private async carryOut(admitted: AdmittedFault): Promise<boolean> {
+    const { planned, kind, fault, note } = admitted;
     const { clock, ledger, recorder } = this.options;
     const { id } = planned;
     const { name, holds } = kind;
@@ -255,7 +277,10 @@ export class RunningNemesis implements AsyncDisposable {
     }
     this.inForceUntil.set(id, Infinity);
     this.store.faultBegins();
-    const refusal = await this.begin(fault);
+    const startedAt = clock.now();
+    const beginning = this.begin(admitted);
+    this.begins.push(beginning);
+    const refusal = await beginning;
     // The outcome of a change is unknown, and its end repeats it.
     const failure = kind.changesTopology ? null : refusal;
     const cutFrom = clock.now();
@@ -264,7 +289,8 @@ export class RunningNemesis implements AsyncDisposable {
     this.cues.hasBegun(id);
     this.options.onChange?.();
     const effect = failure === null ? await this.lastAndMeasure(fault, planned) : noEffect(failure);
-    const cut = groups && { cutFrom, cutUntil: clock.now() };
+    const cutUntil = clock.now();
+    const cut = groups && { cutFrom, cutUntil };
     if (effect.parameters) this.chosen.set(id, effect.parameters);
     const outcome = effect.description && { description: noted(effect.description) };
     const { tookEffect, actedAs, alsoInjected, evidence } = effect;
@@ -273,11 +299,19 @@ export class RunningNemesis implements AsyncDisposable {
     this.open.set(id, { record: measured, holds });
     if (hasWaitingClients) await this.sendWaitingRequests(id);
     this.store.faultEnds(id);
-    const isUndone = await this.undo(fault, planned);
+    const isUndone = await this.undo(admitted);
     measured = { ...measured, ...this.failovers.finish(id) };
     if (!isUndone) return false;
     if (failure === null && fault.effectAfterEnd && !this.options.signal.aborted)
-      measured = { ...measured, ...(await this.measure(fault, fault.effectAfterEnd.bind(fault))) };
+      measured = {
+        ...measured,
+        ...(await this.measure(fault, fault.effectAfterEnd.bind(fault), isInterleaved(admitted))),
+      };
+    const { procedure } = kind;
+    const span = procedure
+      ? { from: startedAt, until: procedure.works === 'at-begin' ? cutFrom : clock.now() }
+      : (groups || holds === 'process') && { from: cutFrom, until: cutUntil };
+    if (span && measured.tookEffect) this.spans.push({ ...span, kind: name, isProcedure: procedure !== undefined });
     const releasedAt = this.inForceUntil.get(id);
     const recovers = changesNodes(holds) && !fault.restartsAtEnd && releasedAt !== undefined;
     this.close(recovers ? { ...measured, releasedAt } : measured);
@@ -286,9 +320,10 @@ export class RunningNemesis implements AsyncDisposable {
   }
 
   /** Returns why the fault did not begin. */
-  private async begin(fault: Fault): Promise<string | null> {
+  private async begin(admitted: AdmittedFault): Promise<string | null> {
+    const { fault } = admitted;
     try {
-      await this.within(fault.patienceMs ?? deadlines.beginMs, 'begin', () => fault.begin());
+      await this.within(fault.patienceMs ?? deadlines.beginMs, 'begin', () => fault.begin(), isInterleaved(admitted));
       return null;
     } catch (error) {
       return `did not begin: ${(error as Error).message}`;
@@ -320,9 +355,9 @@ export class RunningNemesis implements AsyncDisposable {
     await this.time.holdFor(sleep(this.options.clock, deliveryMs), deliveryMs);
   }
 
-  private async measure(fault: Fault, effect: () => Promise<Effect>): Promise<Effect> {
+  private async measure(fault: Fault, effect: () => Promise<Effect>, goesOn = false): Promise<Effect> {
     try {
-      return await this.within(fault.patienceMs ?? deadlines.askMs, 'measurement', effect);
+      return await this.within(fault.patienceMs ?? deadlines.askMs, 'measurement', effect, goesOn);
     } catch (error) {
       return noEffect(`could not be measured: ${(error as Error).message}`);
     }
@@ -332,14 +367,15 @@ export class RunningNemesis implements AsyncDisposable {
    * Returns whether nothing is left of the fault. A node may not get ready as long as another fault keeps the others from it,
    * so it gets its whole time again afterwards.
    */
-  private async undo(fault: Fault, planned: ScheduledFault): Promise<boolean> {
+  private async undo(admitted: AdmittedFault): Promise<boolean> {
+    const { fault, planned } = admitted;
     const { clock, cluster } = this.options;
     const deadlineMs = endDeadlineMs(cluster, fault.restartsAtEnd || 1);
     this.inForceUntil.set(planned.id, clock.now());
     for (;;) {
       const since = clock.now();
       try {
-        await this.within(deadlineMs, 'end', () => fault.end());
+        await this.within(deadlineMs, 'end', () => fault.end(), isInterleaved(admitted));
         return true;
       } catch (error) {
         const { changesTopology } = faultKind(planned.kind, this.options.ownKinds);
@@ -411,9 +447,10 @@ export class RunningNemesis implements AsyncDisposable {
     }
   }
 
-  private within<T>(deadlineMs: number, what: string, task: () => Promise<T>): Promise<T> {
+  /** The schedule stands still meanwhile, unless it `goesOn`. */
+  private within<T>(deadlineMs: number, what: string, task: () => Promise<T>, goesOn = false): Promise<T> {
     const step = withDeadline({ clock: this.options.clock, deadlineMs, what }, task);
-    return this.time.holdFor(step, this.open.size > 1 ? holdsMs.overlapping : holdsMs.alone);
+    return goesOn ? step : this.time.holdFor(step, this.open.size > 1 ? holdsMs.overlapping : holdsMs.alone);
   }
 }
 
@@ -436,6 +473,11 @@ async function untilAborted(task: Promise<void>, { clock, signal }: NemesisOptio
   const givenUp = aborted.then(() => sleep(clock, patienceAfterAbortMs, isDone.signal)).catch(() => undefined);
   await Promise.race([task, givenUp]);
   isDone.abort();
+}
+
+/** Whether it is a procedure whose steps other faults are meant to interrupt. */
+function isInterleaved({ planned, kind }: AdmittedFault): boolean {
+  return planned.interleaves === true && kind.procedure !== undefined;
 }
 
 function noEffect(evidence: string): Effect {

@@ -1,6 +1,6 @@
 /**
- * Which faults may be active at the same time: those that overlap in the schedule, and no others. Shards are moved by one at a time,
- * because a store may lose data when two claim parts of it at once.
+ * Which faults may be active at the same time: those that overlap in the schedule, and no others. Members, shards and versions are
+ * changed by one procedure at a time, because a correct store may lose data otherwise.
  *
  * A fault is over when it was undone and its nodes are ready again. That may take longer than planned, because nodes restart
  * slowly or the machine is slow. Then it holds back the faults that were to follow it, so that they do not pile up: faults of
@@ -8,10 +8,11 @@
  * bugs are.
  */
 import type { NodeName } from '../../base/names.ts';
-import type { FaultKind, ScheduledFault } from '../../fault/fault.ts';
+import type { Fault, FaultKind, ScheduledFault } from '../../fault/fault.ts';
+import { isStructural } from '../../fault/procedure.ts';
 import { nameFault } from '../../history/event.ts';
 
-export interface ActiveFault {
+export interface ActiveFault extends Pick<FaultKind, 'procedure'>, Pick<Fault, 'reserved'> {
   readonly planned: ScheduledFault;
   readonly holds: FaultKind['holds'];
   /** Empty for a fault that changes no node itself. */
@@ -20,7 +21,7 @@ export interface ActiveFault {
 
 /** An active fault that must be over before the other one begins; undefined when there is none. */
 export function inTheWay(
-  { planned, holds }: Pick<ActiveFault, 'planned' | 'holds'>,
+  { planned, holds, procedure }: Pick<ActiveFault, 'planned' | 'holds' | 'procedure'>,
   active: readonly ActiveFault[],
 ): ActiveFault | undefined {
   return active.find(
@@ -28,7 +29,10 @@ export function inTheWay(
       planned.alone === true ||
       other.planned.alone === true ||
       (holds === 'shards' && other.holds === 'shards') ||
-      (other.planned.endMs <= planned.beginMs && sortOf(other.holds) === sortOf(holds)),
+      (isStructural(procedure) && isStructural(other.procedure)) ||
+      (other.planned.endMs <= planned.beginMs &&
+        sortOf(other.holds) === sortOf(holds) &&
+        !(planned.interleaves && other.procedure && !procedure)),
   );
 }
 

@@ -60,7 +60,7 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   if (run.touched.functions.size > 0) facts.servedFunctions = [...run.touched.functions].toSorted();
   if (facts.caveats) facts.notes = [...(facts.notes ?? []), ...facts.caveats];
   facts.reach = reachOf(run);
-  if (open.cluster.nodes.length > 1 && plan.schedule.length > 0) facts.stakes = inputs.faults.nemesis.store.stakes;
+  if (open.cluster.nodes.length > 1 && plan.schedule.length > 0) facts.stakes = inputs.faults.nemesis.stakes;
   if (enough?.aborted) facts.endedEarly = (enough.reason as Error).message;
   return { facts, recorded: open.tests?.recorded() ?? [] };
 }
@@ -82,7 +82,7 @@ async function closingNotes(run: StartedRun, { faults, healed }: Inputs): Promis
     faults.roles ? noLeaderNote(plan, faults.roles.hasLed) : [],
     skippedNote(healed.facts.skipped ?? [], plan.schedule.length),
     faults.nemesis.failovers.notes(),
-    stakesInWords(faults.nemesis.store.stakes) ?? [],
+    stakesInWords(faults.nemesis.stakes) ?? [],
     tests?.notes ?? [],
     run.exits.notes,
     await damageNotes(run),

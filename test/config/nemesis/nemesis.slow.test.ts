@@ -328,6 +328,7 @@ describe('the nemeses that come with the package', () => {
     'partition-then-restart',
     'partition-with-rests',
     'pause-clients',
+    'procedures',
     'restart-loop',
     'upgrade-one-and-back',
     'wipe-one',

@@ -215,6 +215,7 @@ describe('shapes of partitions', () => {
             'last:elected': 1,
             followers: size > 1 ? 1 : 0,
             'last:voter': size > 1 ? 1 : 0,
+            'last:changed': 1,
             random: 1,
             n1: 1,
             minority: Math.ceil(size / 2) - 1,
