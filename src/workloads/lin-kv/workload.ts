@@ -76,7 +76,7 @@ export function registers({ random, activeKeys = usualKeys }: WorkloadOptions, s
     key === 0
       ? once({ f: 'write', key, value: 1 })
       : holdWritesWhileStale(register(key, random.fork('key', key), shares));
-  return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey, isStaggered: true });
+  return onNumberedKeys({ random, activeKeys, operationsPerKey, perKey, isStaggered: true, hasSpare: true });
 }
 
 /** Nodes that were written for Maelstrom expect numbers, so the keys are numbers as well. */
