@@ -20,6 +20,7 @@ const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
   'no-write': 'no write completed',
   unreadable: 'earlier data could not be read',
   lost: 'earlier data was missing or had changed',
+  unwritable: 'some keys accepted no write',
 };
 
 export function checkQuorum({ basis, turns, skipped, unread, unrecovered }: QuorumRecord): QuorumResult {
@@ -46,6 +47,7 @@ export function checkQuorum({ basis, turns, skipped, unread, unrecovered }: Quor
       summary: `${summary}; set quorum to required if the store must survive that, or else to off`,
     };
   }
+  if (failed[0]?.result === 'unreadable') return { status: 'untested', summary: describeMissingKeys(failed[0], turns) };
   if (failed[0]) return { status: 'untested', summary: `${describe(failed[0])}, which only quorum: required forbids` };
   const summary = `it also worked with ${minoritiesIn(turns)} paused in turn`;
   if (unread === undefined) return { status: 'proven', summary };
@@ -60,6 +62,17 @@ function uselessNodes(turns: readonly QuorumTurn[]): readonly NodeName[] {
   return [...new Set(writing.flatMap(({ paused }) => paused))].filter(
     node => isNeededIn(turns, node) && !isNeededIn(writing, node),
   );
+}
+
+/** The store accepted a new write in that turn, so it had lost only some keys. */
+function describeMissingKeys({ paused, needed }: QuorumTurn, turns: readonly QuorumTurn[]): string {
+  const smaller = turns.filter(
+    turn => turn.needed.length > needed.length && turn.needed.some(node => needed.includes(node)),
+  );
+  const hasWorked = smaller.length > 0 && smaller.every(({ result }) => result === 'ok');
+  const retried = hasWorked ? `, but it worked with ${minoritiesIn(smaller)} paused one at a time` : '';
+  const seen = smaller.length === 0 ? paused.length - 1 : Number(hasWorked);
+  return `with ${enumerate(paused)} paused, some keys could not be read${retried}; if that is by design, set tolerates: ${seen}`;
 }
 
 function minoritiesIn(turns: readonly QuorumTurn[]): string {

@@ -71,17 +71,17 @@ export function unmetChecks({ visibility, serving, checks }: Omit<ProbeObservati
   return { stale, silent };
 }
 
-/** `required`: the store must survive the loss of any minority. `auto`: it is only held to what it shows that it can do. */
+/** `required`: the store must survive the loss of as many nodes as it tolerates. `auto`: it is only held to what it shows that it can do. */
 export const quorumModes = ['required', 'auto', 'off'] as const;
 export type QuorumMode = (typeof quorumModes)[number];
 
-/** `no-write`: a new write was not accepted or not shown. `unreadable` and `lost` are about the earlier data. */
-export const turnResults = ['ok', 'no-write', 'unreadable', 'lost'] as const;
+/** `no-write`: a new write was not accepted or not shown. `unreadable` and `lost` are about the earlier data, `unwritable` about some new keys. */
+export const turnResults = ['ok', 'no-write', 'unreadable', 'lost', 'unwritable'] as const;
 
 /** One step of the quorum proof: the store is probed while a minority is paused. */
 export interface QuorumTurn {
   readonly paused: readonly NodeName[];
-  /** The rest of their group, which is the smallest majority. */
+  /** The rest of their group, by default the smallest majority. */
   readonly needed: readonly NodeName[];
   readonly result: (typeof turnResults)[number];
   /** The attempts at the step that failed. */

@@ -46,6 +46,7 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsK
   readonly signal?: AbortSignal;
   readonly clock?: FakeClock;
   readonly keyLimit?: number;
+  readonly tolerates?: number | undefined;
   /** Whether it is decided as an episode of an audit. */
   readonly isExploratory?: boolean;
   /** Whether it stands for an audit's episode of elections. Its faults are then partitions. */
@@ -83,6 +84,7 @@ export async function runStore(store: Store, options: Options) {
     signal = new AbortController().signal,
     clock = new FakeClock(),
     keyLimit,
+    tolerates,
     isExploratory = false,
     onCluster,
     running,
@@ -104,6 +106,7 @@ export async function runStore(store: Store, options: Options) {
     ...planned.plan,
     nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`),
     schedule,
+    ...(tolerates !== undefined && { tolerates }),
     ...(isElections && { nemesis: ['audit'] }),
   };
   const original = referenceOf ? workloadByName(referenceOf) : workload;

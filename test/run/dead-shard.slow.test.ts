@@ -1,10 +1,12 @@
 /** A store in which only some keys stop working never passes, and one that merely limits its keys does. */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { sleep } from '../../src/base/time.ts';
 import { accessesOf } from '../../src/history/access.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
 import { runStore } from '../broken-stores/run-store.ts';
 import { except, healthy, type Request, unavailable, wrongNode } from '../broken-stores/stores.ts';
+import { FakeClock } from '../fake-clock.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
 const shardings = {
@@ -130,4 +132,18 @@ test('the quorum proof reads the earlier data before the sample is written', asy
   });
   expect((await runStore(lacking, options)).violations).toEqual(['replica-not-recovered']);
   expect((await runStore(healthy, options)).verdict).toBe('pass');
+});
+
+test.each([false, true])('a slow store gets as wide a sample as a quick one; in an audit: %s', async isExploratory => {
+  const [written, clock] = [new Set(), new FakeClock()];
+  const slow = reference => {
+    const respond = healthy(reference);
+    return request => {
+      if (request.phase !== 'liveness' || !request.writes) return respond(request);
+      written.add(request.invocation.key);
+      return sleep(clock, 90).then(() => respond(request));
+    };
+  };
+  expect((await runStore(slow, { ...brief, clock, isExploratory })).verdict).toBe('pass');
+  expect(written.size).toBeGreaterThanOrEqual(isExploratory ? 256 : 512);
 });

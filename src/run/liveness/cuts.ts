@@ -13,6 +13,7 @@ import { nanosPerMs, withDeadline } from '../../base/time.ts';
 import { hasCue } from '../../fault/cue.ts';
 import { LinkTable } from '../../fault/link-table.ts';
 import { networkFault } from '../../fault/network-fault.ts';
+import { largestMinority } from '../../fault/tolerance.ts';
 import type { ProbeOptions } from '../../generator/run-probe.ts';
 import { type CutShape, cutShapes, type CutTurn, type QuorumRecord } from '../../history/liveness.ts';
 import type { Cluster, Link } from '../../runtime/cluster.ts';
@@ -22,7 +23,7 @@ import { Ledger } from '../nemesis/ledger.ts';
 import type { StartedRun } from '../phases/phase.ts';
 import { allowanceMs } from '../recovery/allowances.ts';
 import { keepWriting, outageBoundMs, type Progress } from './progress.ts';
-import { askLeaders, minoritySize, type TurnOptions, unmetAfterTurn } from './turns.ts';
+import { askLeaders, type TurnOptions, turnSize, unmetAfterTurn } from './turns.ts';
 
 export interface CutOptions
   extends TurnOptions,
@@ -72,7 +73,7 @@ export async function cutLinks(
   const boundMs = outageBoundMs(plan);
   const turns: CutTurn[] = [];
   let isThrottled = false;
-  for (const shape of shapes.filter(each => hasShape(open.cluster, each))) {
+  for (const shape of shapes.filter(each => hasShape(open.cluster, each) && outsideSize(options, nodes) > 0)) {
     const canFail = basis === 'required' && shape === 'isolated';
     const deadlineMs = Math.max(boundMs ?? 0, allowanceMs(plan, canFail ? 'rejected-write' : 'second-look'));
     const failovers = turns.filter(turn => turn.shape === 'isolated').map(({ outage }) => outage / nanosPerMs);
@@ -109,12 +110,19 @@ function hasShape({ capabilities, groups = [] }: Cluster, shape: CutShape): bool
   return canCut && (!needsOneWay || capabilities.has('one-way'));
 }
 
+/** However many nodes a store can lose, it cannot tell them from a side that still works. */
+function outsideSize(options: CutOptions, nodes: readonly NodeName[]): number {
+  return Math.min(turnSize(options, nodes), largestMinority(nodes.length));
+}
+
 /** Where the minorities start in the ring of nodes: at the leader and before it, or else so that each node is in one. */
 async function startsOf(options: CutOptions, nodes: readonly NodeName[], shape: CutShape): Promise<readonly number[]> {
-  const size = minoritySize(nodes);
+  const size = outsideSize(options, nodes);
   const hasLeader = (await leaderOf(options, nodes)) !== undefined;
   const starts = hasLeader ? [0, nodes.length - size] : [...nodes.keys()].filter(at => at % size === 0);
-  return shape === 'random' ? [options.random.fork('cut-start').pick(starts)] : starts;
+  // Smaller minorities are more, and unasked they are not worth a turn each.
+  const isSampled = shape === 'random' || (size < largestMinority(nodes.length) && !isAskedFor(options.plan));
+  return isSampled ? [options.random.fork('cut-start').pick(starts)] : starts;
 }
 
 /** A store without roles names its leader in redirects. */
@@ -131,7 +139,7 @@ async function chooseCut(
   const leader = await leaderOf(options, nodes);
   const order = nodes.toSorted((a, b) => Number(b === leader) - Number(a === leader));
   const majority = [...order.slice(start), ...order.slice(0, start)];
-  const outside = majority.splice(0, minoritySize(nodes));
+  const outside = majority.splice(0, outsideSize(options, nodes));
   const sides = { outside, majority, random: options.random.fork('cut-links') };
   const all = options.open.cluster.nodes.map(({ name }) => name);
   const candidates = linksBetween(outside, all);

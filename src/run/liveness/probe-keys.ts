@@ -2,26 +2,25 @@
  * A dead shard rejects only its own keys. So this writes every key whose last write failed, a sample of the others, and new ones.
  * It follows the quorum proof, because a write repairs a replica that lacks the key.
  *
- * Each lane writes until a key fails. Those keys are then retried together, and the others are not held to the time that this takes.
+ * Each lane writes until a key fails. Those keys are then retried together. The size of the sample never depends on time,
+ * or a slow store would be tested less.
  */
 import type { Key } from '../../base/names.ts';
-import { nanosPerMs } from '../../base/time.ts';
+import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import { Attempts, type ProbeOptions, repeat, type Task } from '../../generator/run-probe.ts';
 import { firstGroupKeys } from '../../generator/shaped-keys.ts';
 import { unusedNumber } from '../../generator/trial.ts';
-import type { LivenessRecord } from '../../history/liveness.ts';
+import type { LivenessRecord, ProbeAttempt } from '../../history/liveness.ts';
 import type { StartedRun } from '../phases/phase.ts';
 import type { Recovery } from '../recovery/recovery.ts';
 import { passedOn } from '../rehearsal/passed.ts';
 import { hasPassed } from '../rehearsal/unfounded.ts';
 import type { ProbedStore } from './probe-store.ts';
 
-/** So many keys miss one of 64 hashed shards once in 3,000 runs. */
-const sampleSize = 512;
-/** A slow store gets no more than these, and the keys that failed. */
-const leastSample = 16;
-/** When the rest of the sample is dropped. An audit has many episodes, each with other keys. */
-const sampleMs = { run: 3_000, episode: 300 };
+/** A run misses one of 64 hashed shards once in 3,000 times, and an episode once in 50. An audit has many, each with other keys. */
+const sampleSizes = { run: 512, episode: 256, least: 64 };
+/** A store that rejects so many new keys in a row takes none. */
+const controlKeys = 16;
 const mostLanes = 8;
 /** On a cluster that ran before, a run that starts a second later has the keys from here on. */
 const attachedKeyLimit = 1_000_000;
@@ -36,16 +35,42 @@ export async function probeKeys(
   if (!hasPassed(record)) {
     // One pass shows whether the outage is that of some keys.
     const isOutage = Boolean(record.rejected?.length) || record.writes.every(({ result }) => result !== 'ok');
-    const writer = new KeyWriter(run, probing);
+    const writer = new KeyWriter(run, probing, keysAfterHealing(run, probing));
     return isOutage && !run.signal.aborted ? { ...record, ...writer.extentOf(await writer.advance()) } : record;
   }
-  const writer = new KeyWriter(run, { ...probing, writeDeadlineMs: recovery.allowanceMs('rejected-write') });
+  const writer = new KeyWriter(
+    run,
+    { ...probing, writeDeadlineMs: recovery.allowanceMs('rejected-write') },
+    keysAfterHealing(run, probing),
+  );
   const { stuck } = await recovery.until('keys', async () => {
     const left = await writer.writeAll();
     return { stuck: left, isMet: left.length === 0 };
   });
   if (run.signal.aborted) return null;
   return stuck[0] ? { ...record, rejected: stuck[0].attempts.latest(), ...writer.extentOf(stuck) } : record;
+}
+
+/** For a turn of the quorum proof. Returns the attempts at a key that no node accepted. */
+export async function writeNewKeys(run: StartedRun, options: ProbeOptions): Promise<readonly ProbeAttempt[]> {
+  const keys = options.probe.writeKey ? sampleOf(run, options, { used: [], size: sampleSizes.least }) : [];
+  const [stuck] = await new KeyWriter(run, options, keys).writeAll();
+  return stuck && !run.signal.aborted ? stuck.attempts.latest() : [];
+}
+
+function keysAfterHealing(run: StartedRun, options: ProbeOptions): readonly Key[] {
+  const { worked, failed } = run.activity.keys;
+  const sample = sampleOf(run, options, { used: options.probe.rewrite ? [...worked] : [], size: sampleSizeOf(run) });
+  // A workload that borrows its probe may write some keys in vain by design.
+  const suspects = [...failed].filter(key => run.workload.probe !== undefined || worked.has(key)).toReversed();
+  return [...new Set([...sample.slice(0, controlKeys), ...suspects, ...sample])];
+}
+
+/** The workloads of an episode share its sample. A search tries hundreds of crash states. */
+function sampleSizeOf(run: StartedRun): number {
+  if (!run.isExploratory) return sampleSizes.run;
+  const workloads = 1 + (run.plan.alongside?.length ?? 0);
+  return crashAimOf(run) ? sampleSizes.least : Math.max(sampleSizes.least, Math.ceil(sampleSizes.episode / workloads));
 }
 
 interface Target {
@@ -56,18 +81,14 @@ interface Target {
 class KeyWriter {
   private readonly run: StartedRun;
   private readonly options: ProbeOptions;
-  private readonly keyLimit: number;
-  private required: Key[];
-  private optional: Key[];
+  private waiting: Key[];
   private nodes: ProbeOptions['nodes'];
   private accepted = 0;
   private timeouts = 0;
-  private readonly begunAt: number;
-  private longestWait = 0;
 
-  constructor(run: StartedRun, options: ProbeOptions) {
-    const { worked, failed } = run.activity.keys;
+  constructor(run: StartedRun, options: ProbeOptions, keys: readonly Key[]) {
     this.run = run;
+    this.waiting = [...keys];
     this.nodes = options.nodes;
     this.options = {
       ...options,
@@ -77,21 +98,13 @@ class KeyWriter {
         return completion;
       },
     };
-    this.keyLimit = run.open.keyLimit ?? (run.plan.attach === undefined ? unusedNumber : attachedKeyLimit);
-    const used = options.probe.rewrite ? [...worked] : [];
-    const sample = run.isSparing ? [] : sampleOf(used, options.fresh, this.keyLimit);
-    // A workload that borrows its probe may write some keys in vain by design.
-    const suspects = [...failed].filter(key => run.workload.probe !== undefined || worked.has(key)).toReversed();
-    this.required = [...new Set([...sample.slice(0, leastSample), ...suspects])];
-    this.optional = sample.slice(leastSample).filter(key => !failed.has(key));
-    this.begunAt = options.clock.now();
   }
 
   /** Returns the keys that missed their allowance. */
   async writeAll(): Promise<readonly Target[]> {
-    const { clock, writeDeadlineMs } = this.options;
+    const { writeDeadlineMs } = this.options;
     const retrying = { ...this.options, unmet: 'no node accepted a write to some keys' };
-    for (let since = clock.now(); !this.run.signal.aborted; since = clock.now()) {
+    while (!this.run.signal.aborted) {
       let stuck = await this.advance();
       if (stuck.length === 0) break;
       stuck = await this.unexcused(stuck);
@@ -101,7 +114,6 @@ class KeyWriter {
         return stuck.length === 0;
       });
       if (stuck.length > 0) return stuck;
-      this.longestWait = Math.max(this.longestWait, clock.now() - since);
     }
     return [];
   }
@@ -126,30 +138,25 @@ class KeyWriter {
   }
 
   private next(): Key | undefined {
-    const { clock, signal, isExploratory } = this.run;
-    const spentMs = (clock.now() - this.begunAt - this.longestWait) / nanosPerMs;
-    const limitMs = isExploratory ? sampleMs.episode : sampleMs.run;
-    if (signal.aborted || spentMs > Math.max(limitMs, this.options.writeDeadlineMs)) return undefined;
-    return this.required.shift() ?? (spentMs <= limitMs ? this.optional.shift() : undefined);
+    return this.run.signal.aborted ? undefined : this.waiting.shift();
   }
 
   /** The sample may have filled the store. If that takes no new keys, or rejected some even without faults, only keys that worked count. */
   private async unexcused(stuck: readonly Target[]): Promise<readonly Target[]> {
-    const { worked } = this.run.activity.keys;
+    const { worked, failed } = this.run.activity.keys;
     const left = stuck.filter(({ attempts }) => attempts.latest().every(each => !each.isOverQuota));
-    if (left.length < stuck.length) this.optional = [];
+    if (left.length < stuck.length) this.waiting = this.waiting.filter(key => failed.has(key));
     const isLimited = passedOn(this.run).rejectsFarKeys || (await this.rejectsNewKeys());
     if (!isLimited && !(await this.stillRejectsSome())) return left;
-    this.required = this.required.filter(key => worked.has(key));
-    this.optional = this.optional.filter(key => worked.has(key));
+    this.waiting = this.waiting.filter(key => worked.has(key));
     return left.filter(({ key }) => worked.has(key));
   }
 
   private async rejectsNewKeys(): Promise<boolean> {
     const { fresh } = this.options;
     this.timeouts = 0;
-    for (let count = 0; count < leastSample; count++) {
-      const key = count % 2 === 0 ? fresh() : spreadKey(sampleSize + fresh(), this.keyLimit);
+    for (let count = 0; count < controlKeys; count++) {
+      const key = count % 2 === 0 ? fresh() : spreadKey(sampleSizes.run + fresh(), this.run);
       if ((await this.write(this.target(key))) || this.timeouts > 0) return false;
     }
     return true;
@@ -179,18 +186,23 @@ class KeyWriter {
 }
 
 /** Every beginning of it has used keys, consecutive new ones for a modulus, and distant new ones for ranges. */
-function sampleOf(used: readonly Key[], fresh: () => number, keyLimit: number): readonly Key[] {
+function sampleOf(
+  run: StartedRun,
+  { fresh }: ProbeOptions,
+  { used, size }: { readonly used: readonly Key[]; readonly size: number },
+): readonly Key[] {
+  if (run.isSparing) return [];
   let serial = fresh();
-  const even = [...new Set(Array.from({ length: sampleSize / 2 }, (_, at) => used[spread(at, used.length)]))];
-  return Array.from({ length: sampleSize }, (_, at) => {
+  const even = [...new Set(Array.from({ length: size / 2 }, (_, at) => used[spread(at, used.length)]))];
+  return Array.from({ length: size }, (_, at) => {
     if (at % 8 === 2) return fresh();
-    return (at % 2 === 1 ? even.shift() : undefined) ?? spreadKey(serial++, keyLimit);
+    return (at % 2 === 1 ? even.shift() : undefined) ?? spreadKey(serial++, run);
   });
 }
 
 /** It stays out of the scans of later runs. */
-function spreadKey(serial: number, limit: number): number {
-  const key = spread(serial, limit);
+function spreadKey(serial: number, { open, plan }: StartedRun): number {
+  const key = spread(serial, open.keyLimit ?? (plan.attach === undefined ? unusedNumber : attachedKeyLimit));
   return String(key).startsWith(String(firstGroupKeys.scan).slice(0, 3)) ? Math.floor(key / 2) : key;
 }
 

@@ -2,6 +2,9 @@
  * The quorum proof. A replica that forwards requests looks healthy even if it never caught up. So one minority after another is
  * paused until every node has been part of a bare majority, which must accept a write and return the earlier data.
  *
+ * A turn pauses as many nodes as the store tolerates. If that takes only some keys away, a proof that is not required goes on
+ * with one node at a time.
+ *
  * If followers forward reads, a node's data shows only while it leads. So the leader is then paused until each node has led.
  *
  * Nodes are paused, not killed: that takes milliseconds, and loses nothing that is only in memory. All run again afterwards.
@@ -13,8 +16,9 @@ import type { NodeName } from '../../base/names.ts';
 import { withDeadline } from '../../base/time.ts';
 import { checkQuorum } from '../../checker/quorum.ts';
 import { awaitStatus, forEachNode } from '../../fault/node-state.ts';
+import { toleranceOf } from '../../fault/tolerance.ts';
 import { isSatisfied, type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
-import type { CutTurn, QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
+import type { CutTurn, ProbeAttempt, QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import { damagedIn } from '../damaged.ts';
 import { endDeadlineMs } from '../nemesis/heal.ts';
@@ -22,7 +26,7 @@ import { allowanceMs } from '../recovery/allowances.ts';
 import type { Stage } from '../stage.ts';
 import { type CutOptions, cutLinks, isAskedFor } from './cuts.ts';
 import { type Earlier, findChanged, type Outcome } from './read-earlier.ts';
-import { askLeaders, awaitRejoin, minoritySize, unmetAfterTurn } from './turns.ts';
+import { askLeaders, awaitRejoin, noteThinGroup, turnSize, unmetAfterTurn } from './turns.ts';
 
 export interface QuorumOptions extends CutOptions {
   /** That of each workload of the mix. */
@@ -31,6 +35,8 @@ export interface QuorumOptions extends CutOptions {
   readonly shown: Set<NodeName>;
   /** Whether there is time to depose leaders until each node has led. */
   readonly showsEachReplica: boolean;
+  /** Writes a sample of new keys. Returns the attempts at one that no node accepted. */
+  readonly writeNewKeys: (options: ProbeOptions) => Promise<readonly ProbeAttempt[]>;
 }
 
 /** The worst outcome of a turn, with that of each workload whose data failed. */
@@ -53,7 +59,7 @@ const unreadable =
 const fragile = new WeakSet<Cluster>();
 
 export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> {
-  const { plan, open, leaders } = options;
+  const { plan, leaders } = options;
   const basis: QuorumRecord['basis'] =
     plan.quorum === 'required' ? 'required' : leaders.hasFailedOver ? 'failover' : 'none';
   const obstacle = obstacleTo(options);
@@ -66,7 +72,7 @@ export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> 
   const unrecovered = mustReturn ? await unmetAfterTurn(options, options.probing.nodes) : [];
   if (unrecovered.length > 0) return { ...paused, unrecovered };
   const cuts: CutTurn[] = [];
-  for (const nodes of needsCuts(options, paused) ? quorumGroups(open.cluster) : [])
+  for (const nodes of needsCuts(options, paused) ? quorumGroups(options) : [])
     cuts.push(...(await cutLinks(options, nodes, basis)));
   const unread = options.earlier.every(({ checks }) => checks.length === 0) && { unread: unreadable };
   return { ...paused, ...(cuts.length > 0 && { cuts }), ...unread };
@@ -75,18 +81,20 @@ export async function proveQuorum(options: QuorumOptions): Promise<SharedProof> 
 async function pauseMinorities(options: QuorumOptions, basis: QuorumRecord['basis']): Promise<readonly Turn[]> {
   const { open } = options;
   const turns: Turn[] = [];
-  for (const nodes of quorumGroups(open.cluster)) turns.push(...(await proveGroup(options, nodes, basis)));
+  for (const nodes of quorumGroups(options)) turns.push(...(await proveGroup(options, nodes, basis)));
   if (turns.every(({ result }) => result !== 'ok')) fragile.add(open.cluster);
   return turns;
 }
 
 /** Not after a required proof has failed, and not unasked in a store that seems to depend on one node. */
-function needsCuts({ plan, leaders, shapes }: QuorumOptions, { basis, turns }: QuorumRecord): boolean {
+function needsCuts(options: QuorumOptions, { basis, turns }: QuorumRecord): boolean {
+  const { plan, leaders, shapes } = options;
   const hasSurvived = turns.every(({ result }) => result === 'ok');
   if (shapes.length === 0) return false;
   if (basis === 'required') return hasSurvived;
   if (basis === 'failover' || isAskedFor(plan)) return true;
-  return turns.length > 0 && hasSurvived && leaders.latest === undefined;
+  const isAsDeclared = quorumGroups(options).every(nodes => turnSize(options, nodes) === toleranceOf(nodes, plan));
+  return turns.length > 0 && hasSurvived && isAsDeclared && leaders.latest === undefined;
 }
 
 /** The proof as one workload saw it. Only the workload that made the new writes gets the steps in which they failed. */
@@ -99,17 +107,19 @@ export function partOfProof(proof: SharedProof, own: Earlier, writer: Earlier): 
   return { ...(own === writer ? proof : shared), turns };
 }
 
-/** The groups that have a minority which can be paused. */
-export function quorumGroups({ groups, nodes, capabilities }: Cluster): readonly (readonly NodeName[])[] {
+/** The groups that tolerate the loss of a node, and can be paused. */
+export function quorumGroups({ plan, open }: Pick<Stage, 'plan' | 'open'>): readonly (readonly NodeName[])[] {
+  const { groups, nodes, capabilities } = open.cluster;
   const all = groups ?? [{ nodes: nodes.map(({ name }) => name), faults: true, capabilities }];
   return all
-    .filter(each => each.faults && each.capabilities.has('pause') && each.nodes.length >= 3)
+    .filter(each => each.faults && each.capabilities.has('pause') && toleranceOf(each.nodes, plan) > 0)
     .map(each => each.nodes);
 }
 
 function obstacleTo({ plan, open }: Stage): string | null {
   if (plan.attach !== undefined) return 'ordeal did not start these nodes';
-  if (quorumGroups(open.cluster).length === 0) return 'that takes three nodes that can be paused';
+  if (plan.tolerates === 0) return 'the store tolerates the loss of no node';
+  if (quorumGroups({ plan, open }).length === 0) return 'that takes three nodes that can be paused';
   return damagedIn({ open }).length > 0 ? 'a node has damaged files' : null;
 }
 
@@ -136,13 +146,13 @@ async function proveGroup(
   options: QuorumOptions,
   nodes: readonly NodeName[],
   basis: QuorumRecord['basis'],
+  turns: Turn[] = [],
 ): Promise<readonly Turn[]> {
   const { open, leaders, signal } = options;
-  const turns: Turn[] = [];
   const unproven = new Set(nodes);
   // Only a new leader shows the data of a node that forwards reads, unless its own copy can be read.
   const unpaused = new Set(basis === 'required' || (basis === 'failover' && !open.replica) ? nodes : []);
-  for (const paused of minoritiesOf(nodes, leaders.latest)) {
+  for (const paused of minoritiesOf(nodes, leaders.latest, turnSize(options, nodes))) {
     const needed = nodes.filter(node => !paused.includes(node));
     const isProof = needed.some(node => unproven.has(node));
     if (signal.aborted || !(isProof || paused.some(node => unpaused.has(node)))) continue;
@@ -150,6 +160,12 @@ async function proveGroup(
     const outcome = await takeTurn(options, turns, { paused, needed, canFail });
     if (outcome === null) break;
     if (outcome.result === 'lost' || (basis === 'required' && outcome.result !== 'ok')) break;
+    if (outcome.result === 'unreadable' && paused.length > 1) {
+      noteThinGroup(options, nodes);
+      return await proveGroup(options, nodes, basis, turns);
+    }
+    // Its shards seem to have no replicas, so every turn would end like this one.
+    if (outcome.result === 'unreadable' && basis === 'none') break;
     for (const node of paused) unpaused.delete(node);
     if (outcome.result !== 'no-write') for (const node of needed) unproven.delete(node);
   }
@@ -174,7 +190,7 @@ async function deposeLeaders(
     const { latest } = leaders;
     if (wrapUp?.aborted || !latest || !nodes.includes(latest) || turns.some(({ result }) => result !== 'ok')) return;
     const former = nodes.filter(node => node !== latest && shown.has(node));
-    const paused = [latest, ...former].slice(0, minoritySize(nodes));
+    const paused = [latest, ...former].slice(0, turnSize(options, nodes));
     const needed = nodes.filter(node => !paused.includes(node));
     if ((await takeTurn(options, turns, { paused, needed, canFail })) === null) return;
   }
@@ -207,11 +223,14 @@ async function noteLeader(options: QuorumOptions, running: readonly NodeName[]):
   if (leaders.latest && running.includes(leaders.latest)) shown.add(leaders.latest);
 }
 
-/** Largest minorities of neighbours. The first two are disjoint and spare the leader, so a healthy store needs no election. */
-function minoritiesOf(nodes: readonly NodeName[], leader: NodeName | undefined): readonly (readonly NodeName[])[] {
-  const size = minoritySize(nodes);
+/** Runs of neighbours. The first two are disjoint and spare the leader, so a healthy store needs no election. */
+function minoritiesOf(
+  nodes: readonly NodeName[],
+  leader: NodeName | undefined,
+  size: number,
+): readonly (readonly NodeName[])[] {
   const order = nodes.toSorted((a, b) => Number(b === leader) - Number(a === leader));
-  const starts = new Set([1, 1 + size, ...order.keys()]);
+  const starts = new Set([1, (1 + size) % nodes.length, ...order.keys()]);
   return Array.from(starts, start => [...order, ...order].slice(start, start + size));
 }
 
@@ -241,7 +260,7 @@ async function whilePaused(
 }
 
 async function probeWithout(
-  { probing, earlier }: QuorumOptions,
+  { plan, probing, earlier, writeNewKeys }: QuorumOptions,
   paused: readonly NodeName[],
   deadlineMs: number,
 ): Promise<SharedOutcome> {
@@ -259,8 +278,12 @@ async function probeWithout(
   const observed = await runProbe(options);
   if (!observed.writes.some(({ result }) => result === 'ok')) return { result: 'no-write', attempts: observed.writes };
   if (!isSatisfied(observed)) return { result: 'no-write', attempts: observed.checks };
-  const outcomes = await Promise.all(earlier.map(each => findChanged(each, options.nodes, deadlineMs)));
+  const isRequired = plan.quorum === 'required';
+  // The store works, so keys that it does not serve have lost too many copies, or their leader. A turn without one node waits for that.
+  const patience = { deadlineMs, waitsForKeys: isRequired || paused.length === 1 };
+  const outcomes = await Promise.all(earlier.map(each => findChanged(each, options.nodes, patience)));
   const failures = new Map(earlier.flatMap((each, at) => (outcomes[at] ? [[each, outcomes[at]] as const] : [])));
   const worst = outcomes.find(each => each?.result === 'lost') ?? outcomes.find(each => each !== null) ?? passed;
-  return { ...worst, failures };
+  const rejected = isRequired && worst === passed ? await writeNewKeys(options) : [];
+  return rejected.length > 0 ? { result: 'unwritable', attempts: rejected } : { ...worst, failures };
 }

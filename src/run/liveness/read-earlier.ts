@@ -12,6 +12,12 @@ export interface Earlier {
 
 export type Outcome = Pick<QuorumTurn, 'result' | 'attempts'>;
 
+interface Patience {
+  readonly deadlineMs: number;
+  /** Whether a key that no node serves gets that long too. A wrong value always does. */
+  readonly waitsForKeys: boolean;
+}
+
 /** For a workload whose final reads cannot be repeated: makes a write that every node shows, and returns its check. */
 export async function lastingChecks(probing: ProbeOptions): Promise<readonly ProbeCheck[]> {
   if (!probing.probe.isLasting) return [];
@@ -30,10 +36,10 @@ export async function lastingChecks(probing: ProbeOptions): Promise<readonly Pro
 export async function findChanged(
   earlier: Earlier,
   nodes: readonly NodeName[],
-  deadlineMs: number,
+  patience: Patience,
 ): Promise<Outcome | null> {
   for (const check of await unconfirmed(earlier, nodes)) {
-    const attempts = await readEarlier({ ...earlier.probing, nodes }, check, deadlineMs);
+    const attempts = await readEarlier({ ...earlier.probing, nodes }, check, patience);
     const has = (wanted: string): boolean => attempts.some(({ result }) => result === wanted);
     if (earlier.probing.signal?.aborted) break;
     if (!has('ok')) return { result: has('stale') ? 'lost' : 'unreadable', attempts };
@@ -58,8 +64,17 @@ function holdsOn(node: NodeName, check: ProbeCheck, attempts: Attempts): Promise
   return attempts.make(node, async client => ((await check(client)) ? 'ok' : 'stale'));
 }
 
-async function readEarlier(options: ProbeOptions, check: ProbeCheck, deadlineMs: number): Promise<Outcome['attempts']> {
+async function readEarlier(
+  options: ProbeOptions,
+  check: ProbeCheck,
+  { deadlineMs, waitsForKeys }: Patience,
+): Promise<Outcome['attempts']> {
   const attempts = new Attempts(options);
+  if (!waitsForKeys) {
+    await Promise.all(options.nodes.map(node => holdsOn(node, check, attempts)));
+    const results = attempts.latest().map(({ result }) => result);
+    if (results.includes('ok') || !results.includes('stale')) return attempts.latest();
+  }
   await repeat(options, deadlineMs, async () => {
     for (const node of options.nodes) if (await holdsOn(node, check, attempts)) return true;
     return false;

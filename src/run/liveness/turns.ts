@@ -1,8 +1,10 @@
 /** What the turns of the quorum proof share, whether they pause nodes or cut links. */
 import type { NodeName } from '../../base/names.ts';
 import { withDeadline } from '../../base/time.ts';
+import { toleranceOf } from '../../fault/tolerance.ts';
 import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import { type ProbeAttempt, unmetChecks } from '../../history/liveness.ts';
+import type { Cluster } from '../../runtime/cluster.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { awaitSettled } from '../phases/settle.ts';
 import { allowanceMs, type Symptom } from '../recovery/allowances.ts';
@@ -15,8 +17,17 @@ export interface TurnOptions extends Stage {
   readonly leaders: Leaders;
 }
 
-export function minoritySize(nodes: readonly NodeName[]): number {
-  return Math.floor((nodes.length - 1) / 2);
+/** The nodes of the groups in which a turn without several nodes took some keys away. Later runs on the cluster do not try that again. */
+const thinGroups = new WeakMap<Cluster, readonly NodeName[]>();
+
+export function noteThinGroup({ open: { cluster } }: Stage, nodes: readonly NodeName[]): void {
+  thinGroups.set(cluster, [...(thinGroups.get(cluster) ?? []), ...nodes]);
+}
+
+/** How many nodes of this group a turn takes away. A required proof always goes by what the store declares. */
+export function turnSize({ plan, open }: Stage, nodes: readonly NodeName[]): number {
+  const isThin = plan.quorum !== 'required' && thinGroups.get(open.cluster)?.some(node => nodes.includes(node));
+  return isThin ? 1 : toleranceOf(nodes, plan);
 }
 
 /** Returns the nodes that say that they lead. The recorded roles may be a second old. */

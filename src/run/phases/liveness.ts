@@ -15,7 +15,7 @@ import { passedOn } from '../rehearsal/passed.ts';
 import { type FailedProbe, hasPassed, whyUnfounded } from '../rehearsal/unfounded.ts';
 import { isAskedFor, shapesFor } from '../liveness/cuts.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
-import { probeKeys } from '../liveness/probe-keys.ts';
+import { probeKeys, writeNewKeys } from '../liveness/probe-keys.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import {
   excusesPauses,
@@ -137,8 +137,11 @@ function showsEachReplica({ plan, isExploratory }: StartedRun): boolean {
 }
 
 /** Returns a sentence if the data of some nodes may never have been read. */
-function unseenFollowers({ open, activity }: StartedRun, led: readonly (NodeName | undefined)[]): readonly string[] {
-  const group = quorumGroups(open.cluster).find(nodes => nodes.some(node => led.includes(node))) ?? [];
+function unseenFollowers(
+  { plan, open, activity }: StartedRun,
+  led: readonly (NodeName | undefined)[],
+): readonly string[] {
+  const group = quorumGroups({ plan, open }).find(nodes => nodes.some(node => led.includes(node))) ?? [];
   const unseen = hidesFollowers({ open, leaders: activity.leaders }) ? group.filter(node => !led.includes(node)) : [];
   if (unseen.length === 0) return [];
   return [`${enumerate(unseen)} did not lead after healing; if followers forward reads, that data was never compared`];
@@ -187,7 +190,7 @@ async function requireRehearsal(run: StartedRun, probed: FailedProbe): Promise<v
 
 /** Only a store that works with all its nodes is tried with fewer. */
 async function proverOf(run: StartedRun, { record, probing }: ProbedStore, recovery: Recovery): Promise<Prover | null> {
-  const { plan, workload, open, activity, signal } = run;
+  const { plan, workload, activity, signal } = run;
   const { leaders } = activity;
   if (probing === null || record.visibility !== 'every-node' || signal.aborted) return null;
   // The proof injects further faults, so it ends with the budget. A run that has failed needs none.
@@ -196,7 +199,7 @@ async function proverOf(run: StartedRun, { record, probing }: ProbedStore, recov
   const isWanted =
     plan.quorum === 'required' ||
     (shapes.length > 0 && isAskedFor(plan)) ||
-    (plan.quorum === 'auto' && hasTime && leaders.hasSeenFault && quorumGroups(open.cluster).length > 0);
+    (plan.quorum === 'auto' && hasTime && leaders.hasSeenFault && quorumGroups(run).length > 0);
   if (!isWanted || !hasPassed(record)) return null;
   const hasCustomProbe = !allWorkloads.some(each => each.probe === probing.probe);
   const checks = activity.earlier.checks({ functions: workload.functions, hasCustomProbe });
@@ -209,7 +212,7 @@ async function proverOf(run: StartedRun, { record, probing }: ProbedStore, recov
     async prove(earlier, shown) {
       const options = { ...run, probing, earlier, leaders, shown, shapes, showsEachReplica: showsEachReplica(run) };
       const checked = await recovery.until('quorum', async () => {
-        const proof = await proveQuorum(options);
+        const proof = await proveQuorum({ ...options, writeNewKeys: through => writeNewKeys(run, through) });
         return { proof, isMet: !isBroken(proof) };
       });
       return checked.proof;

@@ -74,3 +74,21 @@ test.each([
   const { nemesis } = await inTurn(cluster, [corrupt, { kind: 'pause', target: 'all' }]);
   expect(nemesis.errors.length > 0).toBe(isError);
 });
+
+test('no fault destroys the data of more nodes than the store tolerates, and a minority shrinks to that', async () => {
+  const cases = fc.record({
+    size: fc.integer({ min: 5, max: 7 }),
+    tolerates: fc.nat(2),
+    kind: fc.constantFrom('corrupt-file', 'wipe', 'resize'),
+    target: fc.constantFrom('one', 'minority', 'n2,n3'),
+  });
+  const property = fc.asyncProperty(cases, async ({ size, tolerates, kind, target }) => {
+    const schedule = [fault({ beginMs: 0, endMs: 800, kind, target })];
+    const run = stage(schedule, { cluster: clusterOf(size), tolerances: { tolerates } });
+    await run.clock.until(1_000);
+    await healed(run);
+    const wanted = { one: 1, minority: tolerates, 'n2,n3': 2 }[target];
+    expect(withDataLoss(run).size).toBe(wanted <= tolerates ? wanted : 0);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(200), seed: 1 });
+});
