@@ -62,7 +62,7 @@ export async function subjectOf(name: string, asked: RunRequest): Promise<Subjec
   const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(
     ([key]) => request.settings?.[key] === undefined,
   );
-  const hasQuorums = !description || 'described' in system || description.survivesMinority;
+  const hasQuorums = !description || 'described' in system || description.survivesMinority || description.tolerates;
   const subject = {
     name: name || describeSystem(base.plan),
     request: hasQuorums ? { quorum: 'auto' as const, ...request } : request,

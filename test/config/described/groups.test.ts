@@ -125,3 +125,34 @@ test.each([
 ])('mistake %# is rejected with its place', (system, nemesis, code) => {
   expect(() => planOf(system, nemesis)).toThrow(expect.objectContaining({ code, place: expect.anything() }));
 });
+
+test('a plan stores what each group tolerates, and omits the default', () => {
+  const plan = planOf(groups('tolerates: 1', 'tolerates: 1'), 'wipe-one@db');
+  expect(plan.groups?.map(({ tolerates }) => tolerates)).toEqual([1, undefined]);
+  const plain = planOf('nodes: [meta1, meta2, meta3], tolerates: 0');
+  expect(plain.tolerates).toBe(0);
+  for (const each of [plan, plain]) expect(planSchema.parse(JSON.parse(JSON.stringify(each)))).toEqual(each);
+});
+
+test.each([
+  [groups('tolerates: 2'), 'none', 'INVALID_CONFIGURATION'],
+  [groups('tolerates: -1'), 'none', 'INVALID_CONFIGURATION'],
+  [`tolerates: 1, ${groups()}`, 'none', 'INVALID_CONFIGURATION'],
+  ...['wipe-one', 'corrupt-file', 'replace-member', 'resize'].flatMap(nemesis => [
+    [groups('', 'tolerates: 0'), `${nemesis}@meta`, 'FAULT_IMPOSSIBLE'],
+    ['nodes: [meta1, meta2, meta3], tolerates: 0', nemesis, 'FAULT_IMPOSSIBLE'],
+  ]),
+])('%s with %s is rejected', (system, nemesis, code) => {
+  expect(() => planOf(system, nemesis)).toThrow(expect.objectContaining({ code }));
+});
+
+test.each([
+  ['cassandra', 3, undefined],
+  ['cassandra', 5, 1],
+  ['kafka', 5, 1],
+  ['hazelcast', 5, undefined],
+  ['redis-cluster', 3, 0],
+  ['memcached-ring', 3, 0],
+])('the plan of %s with %i nodes tolerates %s', (system, nodes, tolerates) => {
+  expect(makePlan({ system, nodes }).tolerates).toBe(tolerates);
+});

@@ -73,7 +73,7 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 const tableOf = (context: ClusterContext<Settings>): string =>
   `${quoted(keyspaceOf(context))}.${ownKey(context, context.workload === 'g-set' ? 'elements' : 'registers')}`;
 
-const mostReplicas = 3;
+export const mostReplicas = 3;
 const registers = '(key text PRIMARY KEY, value text)';
 const elements = '(list int, element text, PRIMARY KEY (list, element))';
 

@@ -3,7 +3,8 @@
  */
 import { z } from 'zod';
 import { packageFile } from '../../../base/package-files.ts';
-import { cassandraPort, cassandraProtocol, replicasMissing } from '../client/cassandra.ts';
+import { largestMinority } from '../../../fault/tolerance.ts';
+import { cassandraPort, cassandraProtocol, mostReplicas, replicasMissing } from '../client/cassandra.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../../../system/docker/description.ts';
 
 const settings = cassandraProtocol.settings.extend({
@@ -24,6 +25,7 @@ export const cassandra = {
   summary: 'Cassandra 5.0: leaderless, with lightweight transactions (Paxos) or plain last-write-wins writes',
   settings,
   tuning: { storage: ['tries'], compression: ['lz4'], memtables: ['small'] },
+  tolerates: nodeCount => largestMinority(Math.min(nodeCount, mostReplicas)),
   expected: {
     keeps: 'every write, and linearizable reads, by lightweight transactions',
     breaks: { finds: 'lost elements', workload: 'append', nemesis: 'none', settings: { consistency: 'quorum' } },

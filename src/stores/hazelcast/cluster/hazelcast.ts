@@ -5,6 +5,7 @@
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { packageFile } from '../../../base/package-files.ts';
+import { largestMinority } from '../../../fault/tolerance.ts';
 import { clusterMisses, hazelcastPort, hazelcastProtocol } from '../client/hazelcast.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../../../system/docker/description.ts';
 
@@ -31,6 +32,8 @@ export const hazelcast = {
       },
     ],
   }),
+  // A map has two backups, and a CP group at most seven members.
+  tolerates: (nodeCount, { data }) => Math.min(largestMinority(nodeCount), data === 'map' ? 2 : 3),
   expected: {
     keeps: 'linearizable values in the CP subsystem, while one node at a time is isolated or paused',
     breaks: { finds: 'lost increments', workload: 'cas-counter', settings: { data: 'map' }, nemesis: 'partition-one' },

@@ -9,8 +9,9 @@
 import { z } from 'zod';
 import type { NodeName } from '../../../base/names.ts';
 import { packageFile } from '../../../base/package-files.ts';
-import { kafkaPort, kafkaProtocol, topicMisses } from '../client/kafka.ts';
+import { kafkaPort, kafkaProtocol, mostReplicas, topicMisses } from '../client/kafka.ts';
 import { soleGroup } from '../../../fault/scope.ts';
+import { largestMinority } from '../../../fault/tolerance.ts';
 import type { ContainerSpec, ImageSpec, SupportSpec } from '../../../runtime/docker/spec.ts';
 import { isReady } from '../../../system/described/ready.ts';
 import type { DockerDescription, GroupDescription, NodeSpec, PodContext } from '../../../system/docker/description.ts';
@@ -79,6 +80,7 @@ export const kafka = {
     ],
   }),
   tuning: { compression: ['lz4', 'gzip'], segments: ['small'], producer: ['idempotent'], cleanup: ['compact'] },
+  tolerates: nodeCount => largestMinority(Math.min(nodeCount, mostReplicas)),
   expected: {
     keeps: 'every message that all in-sync replicas have confirmed',
     breaks: {

@@ -16,6 +16,7 @@ export const memcachedRing = {
   claims: () => ({
     except: [{ guarantees: ['durability'], under: ['crash'], reason: 'memcached keeps its data only in memory' }],
   }),
+  tolerates: () => 0,
   expected: {
     keeps: 'linearizable reads and writes, until a server is killed or leaves the ring',
     breaks: { finds: 'lost writes', nemesis: 'pause-one', settings: { eject: 'on' } },

@@ -42,12 +42,10 @@ export const redisCluster = {
   ...redisClusterProtocol,
   summary: 'Redis Cluster: keys sharded across primaries, with slot migration',
   oldRelease,
-  claims: () => ({
-    expiry: 'wall-clock',
-    except: [tornLog, { guarantees: ['durability'], under: ['data-loss'], reason: 'this cluster has no replicas' }],
-  }),
+  claims: () => ({ expiry: 'wall-clock', except: [tornLog] }),
+  // It has no replicas.
+  tolerates: () => 0,
   tuning: { 'rewrite-after': ['4kb', '64mb'] },
-  without: { damage: 'this cluster has no replicas' },
   expected: {
     keeps: 'every write, also while keys move from node to node',
     breaks: { finds: 'lost writes', nemesis: 'move-shards', settings: { reshard: 'slots-only' } },
