@@ -62,7 +62,8 @@ export async function subjectOf(name: string, asked: RunRequest): Promise<Subjec
   const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(
     ([key]) => request.settings?.[key] === undefined,
   );
-  const hasQuorums = !description || 'described' in system || description.survivesMinority || description.tolerates;
+  const hasQuorums =
+    !description || 'described' in system || description.survivesMinority || 'tolerates' in description;
   const subject = {
     name: name || describeSystem(base.plan),
     request: hasQuorums ? { quorum: 'auto' as const, ...request } : request,
