@@ -12,7 +12,7 @@ import { withPlan } from '../config/plan/plan-run.ts';
 import { electingWithin } from '../fault/cue.ts';
 import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
 import type { HistoryEvent } from '../history/event.ts';
-import { isCrashState, isTrial } from '../journal/execution.ts';
+import { hasWrongResponse, isCrashState, isTrial } from '../journal/execution.ts';
 import { factsOf } from '../journal/journal.ts';
 import { type EntryOf, entriesOfType } from '../journal/schema.ts';
 import type { Plan } from '../run/plan.ts';
@@ -47,6 +47,7 @@ import { planReplay, replayBaseline, setupIn } from './replay.ts';
 import { ShrinkQueue } from './shrink-queue.ts';
 import { planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
+import { Variants } from './variants/variants.ts';
 
 export interface AuditOptions extends Pick<EpisodesOptions, 'onGivenUp'> {
   readonly pool: TurnOptions['pool'] & Pick<Pool, 'vacancy'>;
@@ -112,6 +113,7 @@ export class Audit implements EpisodeSource {
   /** Whether the last mix overloaded the host. The next one is then lighter. */
   private isStarved = false;
   private options: AuditOptions | null = null;
+  private variants: Variants | null = null;
   private crashTurn: Promise<unknown> = Promise.resolve();
 
   constructor(subject: Subject, survey: Survey, share: Share) {
@@ -149,7 +151,8 @@ export class Audit implements EpisodeSource {
     this.open.set(number, { episode, begun });
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
     const over = { seed: `${share.seed}-${number}`, ...(needsOverlay && { network: 'overlay' as const }) };
-    const { plan: bare, ...objects } = await planEpisode(subject, episode, over, this.isStarved ? 1.25 : 2);
+    const usable = { ...episode, tuning: this.variants?.tuningOf(episode) ?? episode.tuning };
+    const { plan: bare, ...objects } = await planEpisode(subject, usable, over, this.isStarved ? 1.25 : 2);
     const plan = {
       ...(episode.extreme || episode.rounds ? bare : this.data.addTo(bare, episode.pattern)),
       schedule: this.withFailovers(bare, episode),
@@ -157,12 +160,7 @@ export class Audit implements EpisodeSource {
     };
     return {
       ...{ name: subject.name, planned: { ...objects, plan }, expect: null, sameHistoryAs: null },
-      purpose: {
-        role: 'episode',
-        source: episode.source,
-        recipe: episode.recipe,
-        isOptionalSize: episode.nodes !== survey.space.nodeCounts[0],
-      },
+      purpose: { role: 'episode', source: episode.source, recipe: episode.recipe },
       repeatsStarved: 'in-time',
       wrapUp: AbortSignal.any([ending.wrapUp]),
       discard: ending.discard,
@@ -175,7 +173,8 @@ export class Audit implements EpisodeSource {
     };
   }
 
-  async run(options: AuditOptions): Promise<void> {
+  async run(given: AuditOptions): Promise<void> {
+    const options = { ...given, pool: await this.withVariants(given) };
     const { journal, noNewRuns, leftMs, overtimeMs = () => 0, owesEpisode = false } = options;
     const { ending } = this;
     this.options = options;
@@ -183,7 +182,7 @@ export class Audit implements EpisodeSource {
       await replayBaseline(this.subject, this.survey, { ...options, stops: { wrapUp: noNewRuns } });
       return void (await this.takeCrashTurn({ forMs: Infinity }));
     }
-    const feedback = new Feedback(this.planner.trouble, this.survey, options.onNotice);
+    const feedback = new Feedback(this.planner.trouble, this.survey);
     const noteLeader = leaderNotice(this.subject, options.onNotice);
     const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
       this.shrink(lead, { ...options, budgetMs }),
@@ -224,9 +223,29 @@ export class Audit implements EpisodeSource {
     }
   }
 
+  /** A pool whose every run follows the rule of `Variants`. */
+  private async withVariants(options: AuditOptions): Promise<AuditOptions['pool']> {
+    const variants = new Variants(this.subject, this.survey, options);
+    this.variants = variants;
+    this.planner.trouble.isDropped = choice => variants.isDropped(choice);
+    await variants.catchUp();
+    const onExcused = (outcome: CaseOutcome): void => {
+      this.ending.noteResult(outcome.plan.episode);
+      this.settle(outcome);
+    };
+    return {
+      run: (each, noNewRuns) => variants.run(each, noNewRuns, onExcused),
+      vacancy: () => options.pool.vacancy(),
+      get freeJobs() {
+        return options.pool.freeJobs;
+      },
+    };
+  }
+
   /** Takes the turns of crash states that come before it. */
   private async nextEpisode(): Promise<Chosen<Episode> | null> {
     await this.options?.pool.vacancy();
+    await this.variants?.examined;
     for (let turn = this.planner.next(); turn; turn = this.planner.next()) {
       if (isEpisode(turn)) return turn;
       this.planner.settle(turn, await this.takeCrashTurn(turn));
@@ -285,6 +304,7 @@ export class Audit implements EpisodeSource {
     const leads: Lead[] = [];
     for (const execution of done) this.failoverTimes.push(execution);
     for (const execution of earlier.filter(each => !isTrial(each) && each.role !== 'skipped')) {
+      if (execution.isDropped && !hasWrongResponse(execution)) continue;
       const found = feedback.take(execution);
       if (!found || journal.entries.some(each => each.type === 'shrunk' && each.path === execution.path)) continue;
       const setup = setupIn(join(execution.directory ?? '', 'plan.json'), subject);

@@ -3,7 +3,7 @@
  */
 import { exitCode } from '../base/errors.ts';
 import { symptomOf } from '../diagnosis/signature.ts';
-import { type Execution, hasFormedCluster, isCrashState, type Sighting } from '../journal/execution.ts';
+import { type Execution, isCrashState, type Sighting } from '../journal/execution.ts';
 import { isConclusive, isRoutine } from '../verdict/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
 import type { Region, Trouble } from './planner/trouble.ts';
@@ -11,8 +11,6 @@ import type { Survey } from './survey/survey.ts';
 
 export class Feedback {
   private readonly trouble: Trouble;
-  private readonly onNotice: (sentence: string) => void;
-  private readonly startedSizes = new Set<number>();
   private readonly workingKinds = new Set<string>();
   private hasLastStarted = false;
   private readonly survey: Survey;
@@ -20,10 +18,9 @@ export class Feedback {
   private readonly strikes = new Map<string, number>();
   private readonly known: { readonly symptom: string; readonly kinds: string[] }[] = [];
 
-  constructor(trouble: Trouble, survey: Survey, onNotice: (sentence: string) => void) {
+  constructor(trouble: Trouble, survey: Survey) {
     this.trouble = trouble;
     this.survey = survey;
-    this.onNotice = onNotice;
   }
 
   /** Returns a new violation that is worth shrinking. */
@@ -35,7 +32,7 @@ export class Feedback {
     if (isConclusive(execution.result.verdict)) this.workingWorkloads.add(workload);
     // Its self-test or its rehearsal would reject it again.
     const isWrongGuess = guess && execution.result.exit === exitCode.usage && !this.workingWorkloads.has(workload);
-    if (isWrongGuess && !execution.isOptionalSize) this.trouble.avoid({ workload });
+    if (isWrongGuess) this.trouble.avoid({ workload });
     else if (execution.alongside === undefined) this.noteTrouble(execution);
     else if (execution.end === 'not-started' && this.hasLastStarted) this.strike({ workload }, execution);
     const effective = execution.begun.filter(each => each.effective > 0).map(each => each.plannedAs ?? each.kind);
@@ -57,13 +54,9 @@ export class Feedback {
 
   /** Episodes without a result often wait for long deadlines, so a choice that has never worked gets only two chances. */
   private noteTrouble(execution: Execution): void {
-    const { end, nodes, isOptionalSize, planned, begun, result } = execution;
+    const { end, planned, begun, result } = execution;
     this.hasLastStarted = end !== 'not-started';
-    if (hasFormedCluster(execution)) this.startedSizes.add(nodes);
-    if (isOptionalSize && !this.startedSizes.has(nodes)) {
-      this.trouble.avoid({ nodes });
-      this.onNotice(`not tested with a cluster of ${nodes}, which did not start: ${result.reasons[0]}`);
-    } else if (isConclusive(result.verdict)) {
+    if (isConclusive(result.verdict)) {
       for (const { kind, effective } of begun) if (effective > 0) this.workingKinds.add(kind);
     } else if (end !== 'interrupted') {
       const kinds = planned.map(({ kind }) => kind).toSorted();

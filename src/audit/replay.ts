@@ -76,13 +76,14 @@ export async function planReplay(
   const { nodes, tuning } = setup;
   try {
     const over = { ...tuned(subject, tuning), ...(nodes !== subject.base.plan.nodes.length && { nodes }) };
-    const { plan: today } = await planFor(subject, workload, over);
+    const { plan: today, leastNodes = 1 } = await planFor(subject, workload, over);
+    if (nodes < leastNodes) return null;
     // Up to format 4, a setup had only some fields of its plan, and never the workload.
     const missing = 'workload' in setup.plan ? fieldsWith(today, 'store') : today;
     const saved = planSchema.safeParse({ ...missing, ...setup.plan }).data;
     if (!saved || (guarantee && mayCheckLess({ saved, today }, guarantee))) return null;
     const planned = await onTodaysStore(saved, name => planFor(subject, name, over));
-    return { ...planned, plan: { ...planned.plan, system: withoutTuningInName(today.system, tuning) } };
+    return { ...planned, tuning, plan: { ...planned.plan, system: withoutTuningInName(today.system, tuning) } };
   } catch (error) {
     if (error instanceof OrdealError) return null;
     throw error;

@@ -112,6 +112,8 @@ export async function planFor(
     ...planned,
     workload: asSentBy(way, planned.workload),
     isExploratory: true,
+    // A custom store may have a fixed ring or quorum, and would be blamed for the missing nodes.
+    leastNodes: request.described ? base.plan.nodes.length : 1,
     plan: { ...withoutDataAndLoad(planned.plan), ...way, claims, nemesis: [auditNemesis] },
   };
 }

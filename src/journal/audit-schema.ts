@@ -10,6 +10,7 @@ import { claimsSchema, stakesSchema, workSchema } from '../verdict/schemas.ts';
 import { incidentSchema, leadsSchema } from './leads-schema.ts';
 import { settledSchema } from './obligations/obligation.ts';
 import { surveySchema } from './survey-schema.ts';
+import { droppedSchema, variantsSchema } from './variants.ts';
 
 const text = z.string();
 const count = z.int().nonnegative();
@@ -65,6 +66,7 @@ export const findingSchema = appearance.extend({
   bug: text.exactOptional().describe('the name of the bug on file that it is, whether or not that excuses it'),
   knownBug: text.exactOptional().describe('the name of the known bug that excuses it'),
   sentences: z.array(text).exactOptional().describe('what happened in its run'),
+  variants: variantsSchema.exactOptional().describe('how the cluster of its run differed from the description'),
   status: z.enum(findingStatuses).describe('observed: outside the claims'),
   guarantee: place.guarantee,
   afterSeconds: z.number().describe('time to detection'),
@@ -147,6 +149,10 @@ export const auditRecordSchema = z.object({
   mostNodes: count.exactOptional().describe('the size of its largest cluster'),
   functions: functionsSchema.exactOptional(),
   notes: z.array(text),
+  dropped: z
+    .array(droppedSchema)
+    .exactOptional()
+    .describe('the changes to the cluster that the store does not work with'),
   caveats: z.array(text).exactOptional().describe('what its storage faults did not reach'),
   stalls: z.array(text).exactOptional().describe('the partitions in which a connected majority made no progress'),
   obligations: z.array(settledSchema).exactOptional().describe('what the audit had to test, and what became of each'),

@@ -8,6 +8,7 @@ import { endings } from '../verdict/record.ts';
 import { phasesSchema, stakesSchema, workSchema } from '../verdict/schemas.ts';
 import { resultSchema } from './result.ts';
 import type { Guess } from './survey-schema.ts';
+import { variantsSchema } from './variants.ts';
 import { markStates } from '../diagnosis/known-bug.ts';
 
 const text = z.string();
@@ -45,7 +46,9 @@ export const purposeSchema = z.object({
   replayOf: text.optional(),
   /** Whether it is only the beginning of a bug's plan. */
   isPartial: flag,
-  /** Whether the audit chose the cluster size, which the system need not support. */
+  /** How an audit's cluster differed from the description. Missing before format 7. */
+  variants: variantsSchema.optional(),
+  /** Whether the audit chose the cluster size, up to format 6. */
   isOptionalSize: flag,
   /** Whether a storm follows the faults that the opening is about, up to format 5. */
   endsWithStorm: flag,
@@ -151,6 +154,8 @@ export interface Execution extends z.infer<typeof executionSchema> {
   readonly isBeforeResume?: boolean;
   /** Set if its audit only guessed that its workload applies. */
   readonly guess?: Guess | undefined;
+  /** Whether its audit has dropped a variant that it ran on. */
+  readonly isDropped?: boolean;
 }
 
 /** Shrinking runs, controls, the plans of bugs and old probes, which count only if they show something. */
@@ -158,9 +163,8 @@ export function isTrial({ role }: Purpose): boolean {
   return role === 'probe' || role === 'shrink' || role === 'bug' || role === 'control';
 }
 
-/** Whether its nodes started, and all served the same data. */
-export function hasFormedCluster({ end, isNotSetUp }: Pick<Execution, 'end' | 'isNotSetUp'>): boolean {
-  return end !== 'not-started' && !isNotSetUp;
+export function hasWrongResponse({ violations, failsSelfTest = false }: Execution): boolean {
+  return failsSelfTest || violations.some(({ isWrongResponse }) => isWrongResponse);
 }
 
 /** Whether it recorded its store for crash states, or tried one. */

@@ -4,7 +4,7 @@ import { factsOf } from './journal.ts';
 import type { Entry, Journal } from './schema.ts';
 import { standingsOf } from './standing.ts';
 
-/** The function tells whether an episode or a replay has failed. How a failure counts depends only on surveys and probes. */
+/** The function tells whether an episode or a replay has failed. How a failure counts depends only on surveys, probes and dropped variants. */
 export function watchForFailure(journal: Journal): () => boolean {
   const surveys: Entry[] = [];
   let position = 0;
@@ -21,7 +21,7 @@ export function watchForFailure(journal: Journal): () => boolean {
 }
 
 function isOfSurvey(entry: Entry): boolean {
-  return entry.type === 'audit' || (entry.type === 'run' && entry.role === 'probe');
+  return entry.type === 'audit' || entry.type === 'dropped' || (entry.type === 'run' && entry.role === 'probe');
 }
 
 function isFailedRun(entry: Entry): boolean {

@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import type { Obligation } from './obligations/obligation.ts';
 import { type EntryOf, entriesOfType, type Journal } from './schema.ts';
 import type { Guess } from './survey-schema.ts';
+import { hasVariants, variantsInWords } from './variants.ts';
 
 export interface PlacedExecution extends EntryOf<'run'> {
   readonly directory: string | null;
   readonly isBeforeResume: boolean;
   readonly guess?: Guess | undefined;
+  readonly isDropped?: boolean;
 }
 
 export interface Facts {
@@ -29,6 +31,9 @@ export function factsOf(journal: Journal): Facts {
   const audits = new Map(entriesOfType(journal, 'audit').map(audit => [audit.name, audit]));
   const guessOf = ({ result }: EntryOf<'run'>): Guess | undefined =>
     audits.get(result.name)?.guessed?.find(({ workload }) => workload === result.workload);
+  const dropped = entriesOfType(journal, 'dropped');
+  const isDropped = ({ result, variants = [] }: EntryOf<'run'>): boolean =>
+    dropped.some(each => each.name === result.name && hasVariants(variants, each.variants));
   return {
     shard: header.shard,
     obligations: entriesOfType(journal, 'obligations').flatMap(({ obligations }) => obligations),
@@ -40,13 +45,22 @@ export function factsOf(journal: Journal): Facts {
               directory: entry.isRemoved ? null : entry.path && join(out, entry.path),
               isBeforeResume: at < resumedAt,
               guess: guessOf(entry),
+              isDropped: isDropped(entry),
             },
           ]
         : [],
     ),
-    audits: [...audits.values()],
+    audits: Array.from(audits.values(), audit => withoutDroppedFaults(audit, dropped)),
     state: stateOf(journal),
   };
+}
+
+function withoutDroppedFaults(audit: EntryOf<'audit'>, dropped: readonly EntryOf<'dropped'>[]): EntryOf<'audit'> {
+  const faults = audit.faults.map(fault => {
+    const cause = dropped.find(({ name, kinds }) => name === audit.name && kinds.includes(fault.kind));
+    return cause ? { ...fault, unavailable: `the store does not work ${variantsInWords(cause.variants)}` } : fault;
+  });
+  return { ...audit, faults };
 }
 
 export function stateOf({ entries }: Journal): Facts['state'] {

@@ -8,6 +8,7 @@ import { traceShape } from './leads-schema.ts';
 import { obligationSchema } from './obligations/obligation.ts';
 import { shardRecordSchema } from './obligations/shard-record.ts';
 import { guessSchema, surveySchema } from './survey-schema.ts';
+import { droppedSchema } from './variants.ts';
 import { bugStatuses } from '../diagnosis/known-bug.ts';
 import { buildSchema } from './build-schema.ts';
 import { fingerprintSchema } from '../base/fingerprint-schema.ts';
@@ -76,6 +77,7 @@ const entries = {
     survey: surveySchema.optional(),
     guessed: z.array(guessSchema).readonly().optional(),
   }),
+  dropped: droppedSchema.extend({ type: z.literal('dropped'), ...stamp, name: text }),
   points: pointsSchema.extend({
     type: z.literal('points'),
     ...stamp,

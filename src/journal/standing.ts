@@ -1,12 +1,13 @@
 /**
- * How each execution of a journal counts. A violation comes first: no retry, budget or resumption sets it aside.
+ * How each execution of a journal counts. A violation comes first: no retry, budget or resumption sets it aside. A dropped
+ * variant excuses crashes and hangs, but never a wrong response.
  */
 import { exitCode } from '../base/errors.ts';
 import { symptomOf } from '../diagnosis/signature.ts';
 import { mostSevere, type SuiteRun } from '../verdict/suite.ts';
 import { isConclusive, type Status } from '../verdict/verdict.ts';
 import { runsOfDeadClusters } from './dead-clusters.ts';
-import { type Execution, hasFormedCluster, isTrial, workloadKey } from './execution.ts';
+import { type Execution, hasWrongResponse, isTrial, workloadKey } from './execution.ts';
 import { supportOf } from './old-probes.ts';
 
 /** Why an execution does not count. */
@@ -15,6 +16,7 @@ export const excuses = {
   unsupported: 'the store does not support the operations of this workload',
   unanswered: 'the store never executed one of the operations of this guessed workload',
   'unsupported-size': 'the system does not start with this number of nodes',
+  dropped: 'the audit had changed the cluster in a way that the store does not work with',
   stopped: 'it was stopped before it found anything',
   trial: 'it showed nothing new',
 } as const;
@@ -46,7 +48,10 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
   // An operation that has never worked may not be meant to.
   const isUnproven = (each: E): boolean =>
     doubted.has(workloadKey(each)) || (declined.has(workloadKey(each)) && (each.declined ?? []).length > 0);
-  const startedSizes = keysOf(each => hasFormedCluster(each) && each.role === 'episode', sizeKey);
+  const startedSizes = keysOf(
+    each => each.end !== 'not-started' && !each.isNotSetUp && each.role === 'episode',
+    sizeKey,
+  );
   const workingWorkloads = keysOf(each => isConclusive(each.result.verdict), workloadKey);
   const workingSizes = keysOf(each => isConclusive(each.result.verdict), sizeKey);
   // Where another workload runs on the same system, it is our guess that is rejected, and not the user's configuration.
@@ -64,6 +69,7 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
     const support = role === 'probe' ? supportOf(each) : null;
     if (support === 'unsupported') return 'unsupported';
     if (support === 'unanswered' || support === 'unavailable' || isWrongGuess(each)) return 'unanswered';
+    if (each.isDropped && !hasWrongResponse(each)) return 'dropped';
     if (hasFailed(each)) {
       const symptoms = role === 'shrink' ? symptomKeys(each) : [];
       return symptoms.length > 0 && symptoms.every(key => known.has(key)) ? 'trial' : null;

@@ -17,7 +17,7 @@ import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { FaultKind, ScheduledFault } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { CutShape, LivenessMode, QuorumMode } from '../history/liveness.ts';
-import type { NodeGroup } from '../runtime/cluster.ts';
+import type { Capability, NodeGroup } from '../runtime/cluster.ts';
 import type { Latency } from '../runtime/link/link-state.ts';
 import type { DescribedChoice } from '../system/described/described.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
@@ -204,6 +204,10 @@ export interface PlannedRun {
   readonly isPatient?: boolean;
   /** The settings that an audit chose. */
   readonly tuning?: Readonly<Record<string, string>>;
+  /** For a plan without faults: its cluster is started as if they needed these. */
+  readonly preparedFor?: readonly Capability[];
+  /** It is never shrunk or replayed to fewer nodes. @default 1 */
+  readonly leastNodes?: number;
   /** Files that list findings which do not fail the run. */
   readonly quarantines?: readonly string[];
   /** The quarantine of the run that this one repeats. */

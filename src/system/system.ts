@@ -53,6 +53,8 @@ export interface System extends Importable {
   readonly ignoresWorkload?: boolean;
   /** The `needs` that change how a cluster is started. @default all those of faults with `needsFreshCluster` */
   readonly preparesFor?: readonly Capability[];
+  /** Whether its nodes get other settings when a fault needs snapshot transfers. @default false */
+  readonly tunesForTransfers?: boolean;
   /** Whether several of its clusters can exist at a time: they have neither fixed addresses nor fixed ports. @default false */
   readonly runsSideBySide?: boolean;
   /** How long opening may take. @default 30_000 */

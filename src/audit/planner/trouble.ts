@@ -10,19 +10,20 @@ import type { Episode, Move, Space } from './space.ts';
 /** The episodes that have all of these. */
 export interface Region {
   readonly workload?: string;
-  readonly nodes?: number;
   readonly kinds?: readonly string[];
 }
 
 /** A test for each fault that a bug needs. */
 type Trigger = readonly ((move: Move) => boolean)[];
-type Choice = Pick<Episode, 'workload' | 'nodes' | 'moves'>;
+type Choice = Pick<Episode, 'workload' | 'moves'>;
 
 /** This share of the episodes avoids the triggers. All do until one has passed under faults, or so many have tried. */
 const avoidingShare = 0.75;
 const mostDetours = 3;
 
 export class Trouble {
+  /** Whether these faults on so many nodes need a variant of the cluster that has been dropped. */
+  isDropped: (choice: Partial<Pick<Episode, 'nodes' | 'moves'>>) => boolean = () => false;
   private readonly avoided: Region[] = [];
   private readonly findings: Region[] = [];
   private readonly triggers = new Map<string, Trigger>();
@@ -38,16 +39,16 @@ export class Trouble {
     // A bug that needs two faults is avoided without either.
     const shunned = avoidsTriggers ? Array.from(this.triggers.values(), trigger => random.pick(trigger)) : [];
     const isShunned = (move: Move): boolean => shunned.some(isNeeded => isNeeded(move));
-    const isBarred = (key: 'workload' | 'nodes', value: string | number): boolean =>
-      this.avoided.some(region => region[key] === value && Object.keys(region).length === 1);
+    const isBarred = (name: string): boolean => this.avoided.some(({ workload, kinds }) => workload === name && !kinds);
     const workloads = whole.workloads
-      .filter(({ name }) => !isBarred('workload', name))
+      .filter(({ name }) => !isBarred(name))
       // A workload that fails without faults yields to others, which can tell what a fault did.
       .map(each => (this.failingAnyway.has(each.name) ? { ...each, rank: 3 } : each));
-    const nodeCounts = whole.nodeCounts.filter(nodes => !isBarred('nodes', nodes));
+    const nodeCounts = whole.nodeCounts.filter(nodes => !this.isDropped({ nodes }));
+    const moves = whole.moves.filter(move => !isShunned(move) && !this.isDropped({ moves: [move] }));
     return {
-      space: { ...whole, workloads, nodeCounts, moves: whole.moves.filter(move => !isShunned(move)) },
-      allows: episode => !isAmong(this.avoided, episode) && !episode.moves.some(isShunned),
+      space: { ...whole, workloads, nodeCounts, moves },
+      allows: episode => !isAmong(this.avoided, episode) && !episode.moves.some(isShunned) && !this.isDropped(episode),
     };
   }
 
@@ -112,9 +113,7 @@ export class Trouble {
 
 function isAmong(regions: readonly Region[], episode: Choice): boolean {
   return regions.some(
-    ({ workload = episode.workload.name, nodes = episode.nodes, kinds = [] }) =>
-      workload === episode.workload.name &&
-      nodes === episode.nodes &&
-      kinds.every(kind => episode.moves.some(move => move.kind === kind)),
+    ({ workload = episode.workload.name, kinds = [] }) =>
+      workload === episode.workload.name && kinds.every(kind => episode.moves.some(move => move.kind === kind)),
   );
 }

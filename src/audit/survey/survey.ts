@@ -112,8 +112,7 @@ async function clustersOf(subject: Subject, usual: PlannedRun, budgetMs = Infini
     !subject.request.described ||
     ('described' in system && listsNodes(system.described.pods) && budgetMs >= leastForGrowthMs);
   const most = canGrow && usualNodes.length > 1 ? 5 : usualNodes.length;
-  // A custom store may have a fixed ring or quorum, and would be blamed for the missing nodes.
-  const least = subject.request.described ? usualNodes.length : 1;
+  const least = usual.leastNodes ?? 1;
   const counts = isFixed
     ? []
     : [3, 1, 5].filter(count => count !== usualNodes.length && count >= least && count <= most);

@@ -2,9 +2,8 @@
  * Finds out which faults can be injected into a system: on an ideal host, and on this one.
  */
 import { mkdirSync } from 'node:fs';
-import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
-import { type Clock, sleep, systemClock, withDeadline } from '../../base/time.ts';
+import { type Clock, systemClock, withDeadline } from '../../base/time.ts';
 import { askedOperations } from '../../run/carried-out.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
@@ -21,8 +20,6 @@ export interface Asked {
 }
 
 const traced: readonly Capability[] = ['functions', 'clock', 'strobe', 'drift'];
-/** Lets a passing obstacle go away, such as a port that is still in use. */
-const beforeRetryMs = 5_000;
 
 /** Null if the system cannot tell without starting. Throws if it rejects the plan. */
 export function bestCapabilities({ plan, system, workload }: PlannedRun): Available | null {
@@ -32,7 +29,7 @@ export function bestCapabilities({ plan, system, workload }: PlannedRun): Availa
 /**
  * Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images.
  *
- * Tracing is blamed for a failed start only if the nodes then start without it, and fail with it again.
+ * A failed start takes no capability away: the audit later finds out which of its changes was the cause.
  */
 export async function hostCapabilities(
   planned: PlannedRun,
@@ -71,28 +68,11 @@ export async function hostCapabilities(
     });
   try {
     const started = await start(needs);
-    // The runtime may have fallen back to untraced nodes by itself.
-    if (!traced.some(each => reported?.capabilities.has(each) && !started.capabilities.has(each))) return started;
+    // The runtime may have fallen back to untraced nodes by itself, perhaps only by chance.
+    const hasFallenBack = traced.some(each => reported?.capabilities.has(each) && !started.capabilities.has(each));
+    return hasFallenBack ? await start(needs) : started;
   } catch (error) {
     if (!reported) throw error;
-    if (!mustStart(reported)) return reported;
-    try {
-      await sleep(clock, beforeRetryMs, options.signal);
-      await start(new Set());
-    } catch {
-      return reported;
-    }
+    return reported;
   }
-  return await start(needs).catch((error: unknown) => withoutTracing(present(reported), error));
-}
-
-function withoutTracing(available: Available, error: unknown): Available {
-  const [cause] = (error as Error).message.split('\n');
-  const lost = traced.filter(each => available.capabilities.has(each));
-  const reasons = lost.map(each => [each, `the nodes did not start while they were traced: ${cause}`] as const);
-  return {
-    ...available,
-    capabilities: new Set([...available.capabilities].filter(each => !lost.includes(each))),
-    missing: new Map([...(available.missing ?? []), ...reasons]),
-  };
 }

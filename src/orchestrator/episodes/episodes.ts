@@ -47,7 +47,6 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
     const outcome = await pool.run({ ...episode, discard }, state.noNewRuns.signal);
     if (outcome === null) return;
     for (const own of everyOutcome(outcome)) onOutcome(own, episode);
-    if (episode.purpose?.isOptionalSize) return;
     state.hasStarted ||= everyOutcome(outcome).some(({ end }) => end !== 'not-started');
     state.errors = outcome.error === null ? 0 : state.errors + 1;
     if (state.noNewRuns.signal.aborted || state.errors < (state.hasStarted ? mostErrors : 1)) return;

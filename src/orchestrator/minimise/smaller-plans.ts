@@ -162,7 +162,7 @@ function shorter({ plan }: PlannedRun): readonly PlanStep[] {
     }));
 }
 
-function fewerNodes({ plan, faults }: PlannedRun): readonly PlanStep[] {
+function fewerNodes({ plan, faults, leastNodes = 1 }: PlannedRun): readonly PlanStep[] {
   const isFixed =
     plan.attach !== undefined ||
     plan.groups !== undefined ||
@@ -172,6 +172,7 @@ function fewerNodes({ plan, faults }: PlannedRun): readonly PlanStep[] {
     faultKind(fault.kind, faults).impossible(fault, count) === null &&
     (namesIn(fault.target) ?? []).every(node => plan.nodes.slice(0, count).includes(node));
   return (isFixed ? [] : [1, 3, 5])
+    .filter(count => count >= leastNodes)
     .filter(count => count < plan.nodes.length && plan.schedule.every(fault => fits(fault, count)))
     .flatMap(count => {
       const words = `${countOf(count, 'node')} instead of ${plan.nodes.length}`;

@@ -16,6 +16,7 @@ import { everyOutcome, isSameRun } from '../mix/outcomes.ts';
 import { addToCasesFile } from './cases-file.ts';
 import { delaySince, type LoadMeter, loadSince, starvationIn } from './machine-load.ts';
 import type { Display, PooledCase } from './pooled-case.ts';
+import { withPreparations } from './preparations.ts';
 import type { WarmCluster } from './warm-cluster.ts';
 
 /** The runs of the case that an attempt has. A retry of a mix has only some. */
@@ -209,6 +210,7 @@ function enter(outcome: CaseOutcome, { each, round, place, isCutShort }: Circums
   if (place.journal)
     appendRun(place.journal, outcome, {
       ...purpose,
+      variants: purpose.variants && withPreparations(purpose.variants, place.job.prepared, round.planned),
       replayOf: isOwnRun ? purpose.replayOf : undefined,
       replaces: replacedBy(outcome.plan, round),
       isCutShort: wasStopped || (isCutShort && outcome.end !== 'interrupted'),

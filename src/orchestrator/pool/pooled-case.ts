@@ -17,6 +17,8 @@ export interface PooledCase extends PlannedCase, Partial<Omit<Stops, 'noNewRuns'
   readonly purpose?: Purpose;
   /** When a starved run is repeated. `in-time`: until `noNewRuns`. @default 'always' */
   readonly repeatsStarved?: 'always' | 'in-time' | 'never';
+  /** Whether its store may never start like this, so that a slow start is not repeated on a busy host. @default false */
+  readonly mayNotStart?: boolean;
   /** Whether its result must not depend on what ran before. @default false */
   readonly needsNewCluster?: boolean;
   readonly onTurn?: () => void;

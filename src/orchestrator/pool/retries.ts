@@ -37,7 +37,7 @@ export class Retries {
     if (this.each.planned.skipsControls && outcome.waived.some(({ isTimeDependent }) => !isTimeDependent)) return null;
     const failed = this.left.harness > 0 ? await this.endedByErrors(outcome) : [];
     const starved = everyOutcome(outcome).filter(({ end, seconds, retry, directory }) => {
-      const isSlowStart = end === 'not-started' && seconds > slowStartSeconds && wasStarved;
+      const isSlowStart = end === 'not-started' && seconds > slowStartSeconds && wasStarved && !this.each.mayNotStart;
       return directory !== null && (retry === 'disturbed' || isSlowStart);
     });
     const repeats = repeatsStarved === 'always' || (repeatsStarved === 'in-time' && isInTime);

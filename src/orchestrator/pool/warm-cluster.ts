@@ -61,6 +61,11 @@ export class WarmCluster implements AsyncDisposable {
     return this.owner.isIntact && this.usage?.isSpent === false;
   }
 
+  /** What the cluster was started for. A run that needs less can get it too. */
+  get prepared(): readonly Capability[] {
+    return this.usage?.prepared ?? [];
+  }
+
   /** Whether the plan would run on the cluster that is there. */
   suits(planned: PlannedRun, kind = clusterKind(planned)): boolean {
     const { usage } = this;

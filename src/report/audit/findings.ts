@@ -12,6 +12,7 @@ import { findingKey } from '../../journal/findings.ts';
 import type { Standing } from '../../journal/standing.ts';
 import type { PlacedExecution } from '../../journal/journal.ts';
 import type { EntryOf } from '../../journal/schema.ts';
+import { variantsInWords } from '../../journal/variants.ts';
 import { leadsOf } from '../leads/leads.ts';
 import type { Appearance, AuditFinding, AuditRecord } from '../../journal/audit-schema.ts';
 import { appearancesOf } from './appearances.ts';
@@ -34,9 +35,14 @@ export function findingsIn(
   return { findings, failed: failedCells(byEpisode) };
 }
 
-function canShowFinding({ excuse, execution: { role } }: Standing): boolean {
-  if (excuse === 'unsupported' || excuse === 'unanswered') return false;
-  return excuse === null || (role !== 'shrink' && role !== 'control');
+function canShowFinding(standing: Standing): boolean {
+  const { excuse, execution } = standing;
+  return isAboutStore(standing) && (excuse === null || (execution.role !== 'shrink' && execution.role !== 'control'));
+}
+
+/** False if the audit asked something of the store that it need not do. */
+export function isAboutStore({ excuse }: Standing): boolean {
+  return excuse !== 'unsupported' && excuse !== 'unanswered' && excuse !== 'dropped';
 }
 
 /** The violations of one episode. A symptom counts once, however many of its workloads show it. */
@@ -58,13 +64,16 @@ function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk)
     const diagnosed = execution.result.findings.find(each => each.signature === signature);
     const sentences = diagnosed?.sentences ?? seen.sentences ?? execution.result.reasons.slice(0, mostReasons);
     const state = execution.crashState?.explanation;
+    const { variants = [] } = execution;
+    const change = variants.length === 0 ? [] : [`The audit had started this cluster ${variantsInWords(variants)}.`];
     return {
       ...appearance,
       title,
       ...(seen.fingerprint && { fingerprint: seen.fingerprint }),
       ...(bug !== undefined && { bug }),
       ...(knownBug !== undefined && { knownBug }),
-      sentences: state === undefined ? sentences : [state, ...sentences],
+      sentences: [...(state === undefined ? [] : [state]), ...sentences, ...change],
+      ...(variants.length > 0 && { variants }),
       status,
       guarantee,
       episodes: Number(isFirst),
@@ -154,6 +163,7 @@ export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F
         ((one.bug ?? one.knownBug) === undefined ? 0 : bySeverity(one, other)) ||
         bySimplicity(one, other) ||
         frequency(other) - frequency(one) ||
+        (one.variants?.length ?? 0) - (other.variants?.length ?? 0) ||
         openingLength(one) - openingLength(other),
     );
     const { accompanies, ...fields } = present(example);

@@ -42,6 +42,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
   const baselines = shards.flatMap(({ baseline }) => baseline ?? []);
   const isCutShort = [...groupBy(shards, ({ shard }) => shard.index).values()].some(([last]) => last?.isCutShort);
   const functions = mergeFunctions(shards.map(shard => shard.functions ?? []));
+  const dropped = shards.flatMap(shard => shard.dropped ?? []);
   const merged = {
     ...first,
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
@@ -72,6 +73,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     ...(functions.length > 0 && { functions }),
     ...caveatsIn(shards),
     notes: [...new Set(shards.flatMap(({ notes }) => notes))],
+    ...(dropped.length > 0 && { dropped }),
     obligations: mergeObligations(shards),
     baseline: mergeBaselines(baselines.length === 0 && earlier ? [earlier] : baselines, findings),
   };

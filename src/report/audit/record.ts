@@ -11,6 +11,7 @@ import { type Execution, isTrial, onePerEpisode } from '../../journal/execution.
 import { guessInWords } from '../../journal/survey-schema.ts';
 import { decideJob, type JobDecision } from '../../journal/decision.ts';
 import type { Standing } from '../../journal/standing.ts';
+import { droppedInWords } from '../../journal/variants.ts';
 import { testedFamilies } from '../../journal/verified-cells.ts';
 import { hasFailure } from '../../verdict/suite.ts';
 import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
@@ -19,7 +20,7 @@ import { effortOf } from './effort.ts';
 import { factsOf, type PlacedExecution, stateOf } from '../../journal/journal.ts';
 import { type EntryOf, entriesOfType, type Journal } from '../../journal/schema.ts';
 import { afterReplays } from '../../journal/baseline.ts';
-import { familiesOf, findingsIn, runName } from './findings.ts';
+import { familiesOf, findingsIn, isAboutStore, runName } from './findings.ts';
 import type { AuditRecord, StoredAudit } from '../../journal/audit-schema.ts';
 
 /** None for a journal of which the user named only some runs. */
@@ -41,11 +42,13 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     each => !isTrial(each) && each.role !== 'skipped' && each.result.verdict !== 'interrupted',
   );
   const conclusive = tests.filter(({ result }) => isConclusive(result.verdict));
-  const relevant = standings.filter(({ excuse }) => excuse !== 'unsupported' && excuse !== 'unanswered');
+  const relevant = standings.filter(isAboutStore);
+  const dropped = entriesOfType(journal, 'dropped')
+    .filter(each => each.name === name)
+    .map(({ variants, reason, kinds }) => ({ variants, reason, kinds }));
   const points = entriesOfType(journal, 'points').filter(each => each.name === name);
   const functions = entriesOfType(journal, 'functions').findLast(each => each.name === name)?.packages;
   const begun = onePerEpisode(conclusive).flatMap(each => each.begun);
-  const failedSizes = new Map(excused('unsupported-size').map(({ nodes, result }) => [nodes, result.reasons[0]]));
   const counted = new Set(decision.counted.map(({ execution }) => execution));
   const ofEpisodes = tests.filter(({ role }) => role === 'episode');
   const episodes = [...groupBy(ofEpisodes, each => each.alongside ?? each.path ?? each).values()];
@@ -88,13 +91,17 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
     ...(functions && { functions }),
     ...caveatsIn([...standings.map(({ execution }) => execution), ...points]),
-    notes: Array.from(
-      failedSizes,
-      ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,
-    ),
+    notes: [...oldSizeNotes(excused('unsupported-size')), ...dropped.map(droppedInWords)],
+    ...(dropped.length > 0 && { dropped }),
     obligations: decision.obligations.filter(each => each.name === name),
     baseline: baseline && { ...baseline, findings: (baseline.findings ?? []).map(each => afterReplays(each, tests)) },
   };
+}
+
+/** Up to format 6, only the size of a cluster could be dropped. */
+function oldSizeNotes(runs: readonly Execution[]): readonly string[] {
+  const reasons = new Map(runs.map(({ nodes, result }) => [nodes, result.reasons[0]]));
+  return Array.from(reasons, ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`);
 }
 
 /** A workload that tested too little does not count against the others of its episode. */

@@ -96,7 +96,7 @@ function briefLines(audit: AuditReport, headline: Headline, screen: SummaryOptio
     ...matrixLines(audit, screen),
     ...effortInWords(audit).flatMap(line => paragraph(line, screen)),
     ...(untested === null ? [] : paragraph(`${untested} (--verbose)`, screen)),
-    ...(audit.caveats ?? []).flatMap(line => paragraph(line, screen)),
+    ...[...(audit.caveats ?? []), ...audit.notes].flatMap(line => paragraph(line, screen)),
     ...fates.flatMap(line => paragraph(`earlier finding ${line}`, screen)),
     ...(others.length === 0 ? [] : ['']),
     ...others.flatMap(finding => findingLines(finding, screen)),

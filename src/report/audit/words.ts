@@ -7,6 +7,7 @@ import { countOf, enumerate, times, withoutBrackets } from '../../base/text.ts';
 import { effortInWords, sourcesInWords } from './effort-words.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
 import type { Appearance, AuditFinding, EarlierFinding } from '../../journal/audit-schema.ts';
+import { variantsInWords } from '../../journal/variants.ts';
 import { appearancesOf, isRepetition } from './appearances.ts';
 import { effortOfRows, rowsOf } from './cell-words.ts';
 import { functionsInWords } from './functions.ts';
@@ -17,7 +18,7 @@ export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): s
 }
 
 export function findingInWords(finding: AuditFinding): string {
-  return `${distinctTitle(finding)}${crashKey(finding.fingerprint) ? ';' : ':'} ${finding.workload}, ${faultsOfFinding(finding)}${labelOf(finding)}`;
+  return `${distinctTitle(finding)}${crashKey(finding.fingerprint) ? ';' : ':'} ${finding.workload}, ${conditionsOf(finding)}${labelOf(finding)}`;
 }
 
 export function titleOfFinding(finding: AuditFinding): string {
@@ -34,7 +35,11 @@ function labelOf({ status, isGuess, knownBug }: AuditFinding): string {
 
 /** `lost-write:lin-kv, under kill; fails in 2 of 3 runs`. The signature is what a quarantine needs. */
 export function factsOfFinding(finding: AuditFinding): string {
-  return `${finding.signature}, ${faultsOfFinding(finding)}; ${frequencyOf(finding)}`;
+  return `${finding.signature}, ${conditionsOf(finding)}; ${frequencyOf(finding)}`;
+}
+
+function conditionsOf(finding: AuditFinding): string {
+  return faultsOfFinding(finding) + (finding.variants ? `, on a cluster ${variantsInWords(finding.variants)}` : '');
 }
 
 /** If no replay failed, the rate counts the first run too. */

@@ -55,7 +55,7 @@ async function openSystem(options: RunOptions, random: Random): Promise<OpenSyst
       attach: plan.attach,
       topology: plan.topology,
       ...(options.onProgress ? { onProgress: options.onProgress } : {}),
-      needs: capabilitiesFor(plan.schedule, options.faults),
+      needs: options.preparedFor ? new Set(options.preparedFor) : capabilitiesFor(plan.schedule, options.faults),
       spares: sparesOf(plan, options.faults),
       onCapabilities: available => requireCapabilities(plan.schedule, available, options.faults),
       signal: stop,

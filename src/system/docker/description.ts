@@ -36,6 +36,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   /** Set if these settings run an outdated built-in image. A version or an image that the user names does not count. */
   oldRelease?(settings: z.output<S>): OldRelease | null;
   readonly tuning?: Tuning;
+  /** See `System`. */
+  readonly tunesForTransfers?: boolean;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;
   /** All nodes by role, given those that clients connect to. @default one group, which gets clients and faults */

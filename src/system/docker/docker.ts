@@ -49,6 +49,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     hasNamespaces: description.mixesWorkloads ?? false,
     ignoresWorkload: description.ignoresWorkload ?? false,
     preparesFor: preparedAtStart,
+    tunesForTransfers: description.tunesForTransfers ?? false,
     expiry: description.claims?.(settings).expiry,
     ...(description.dataKinds && { dataKinds: description.dataKinds }),
     ...(description.clientFeatures && { clientFeatures: description.clientFeatures }),

@@ -99,6 +99,7 @@ export const etcd = {
   }),
   // Not part of the protocol: some compatible stores have watches, but no general transactions.
   clientFeatures: [...etcdProtocol.clientFeatures, 'atomic-changes', 'batch'],
+  tunesForTransfers: true,
   tuning: {
     'snapshot-count': ['10', '1000', 'vendor'],
     // Small batches make compactions slow, so they are not the first choice for racing with one.

@@ -1,0 +1,187 @@
+/**
+ * The user's description is the control: whatever an audit changes in a cluster must work without faults before the store is blamed for
+ * a crash, a hang or a failed start on it. A variant that does not, while the described cluster does, is dropped.
+ *
+ * Any episode that works proves its variants, so controls run only after a failure. They never excuse a wrong response.
+ *
+ * How it can mislead: a store that fails at random without faults can lose a variant by chance. The result names it as untested.
+ */
+import { join } from 'node:path';
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { ReplaySetup } from '../../journal/audit-schema.ts';
+import { type Execution, hasWrongResponse } from '../../journal/execution.ts';
+import { entriesOfType } from '../../journal/schema.ts';
+import { type Dropped, droppedInWords, hasVariants, type Variant } from '../../journal/variants.ts';
+import type { CaseOutcome } from '../../orchestrator/case.ts';
+import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
+import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
+import { runDirectory } from '../../run/run-directory.ts';
+import type { AuditOptions } from '../audit.ts';
+import type { Episode, Move } from '../planner/space.ts';
+import { setupIn } from '../replay.ts';
+import type { Subject } from '../subject.ts';
+import type { Survey } from '../survey/survey.ts';
+import { planControl, variantsOf } from './cluster.ts';
+import { episodesIn, hasWorkingRun, isProven, ownFailure, type Runs } from './evidence.ts';
+
+type Options = Pick<AuditOptions, 'pool' | 'journal' | 'signal' | 'onNotice'>;
+
+/** A control lasts as long as the run that failed, and a little more. After faults that was mostly their time, so there is a limit. */
+const controlMs = { more: 2_500, mostAfterFaults: 10_000 };
+
+export class Variants {
+  /** Resolves when no failure waits for its controls. */
+  examined: Promise<void> = Promise.resolve();
+  private readonly subject: Subject;
+  private readonly survey: Survey;
+  private readonly options: Options;
+  private readonly dropped: Dropped[];
+  /** Saves a search of the journal before every run. */
+  private readonly proven = new Set<string>();
+
+  constructor(subject: Subject, survey: Survey, options: Options) {
+    this.subject = subject;
+    this.survey = survey;
+    this.options = options;
+    this.dropped = entriesOfType(options.journal, 'dropped').filter(({ name }) => name === subject.name);
+  }
+
+  /** An audit may have been stopped between a failure and its controls. */
+  async catchUp(): Promise<void> {
+    for (const episode of episodesIn(this.runs.filter(({ role }) => role !== 'control'))) await this.examine(episode);
+  }
+
+  /** Runs it on the pool. An outcome that a dropped variant excuses goes to `onExcused`, and the result is null. */
+  async run(
+    each: PooledCase,
+    noNewRuns: AbortSignal,
+    onExcused: (outcome: CaseOutcome) => void,
+  ): Promise<CaseOutcome | null> {
+    const varied = this.varied(each);
+    // Shrinking would take null for the end of its time.
+    const isExcused = (): boolean => each.purpose?.role !== 'shrink' && this.hasDropped(varied.purpose?.variants ?? []);
+    const outcome = isExcused() ? null : await this.options.pool.run(varied, noNewRuns);
+    if (outcome === null) return null;
+    const episode = this.runsOf(outcome);
+    // Other outcomes wait too, since reporting one would also report this failure.
+    this.examined = this.examined.then(() => this.examine(episode));
+    await this.examined;
+    if (!isExcused() || episode.some(hasWrongResponse)) return outcome;
+    onExcused(outcome);
+    return null;
+  }
+
+  isDropped({ nodes, moves = [] }: Partial<Pick<Episode, 'nodes' | 'moves'>>, tuning?: Episode['tuning']): boolean {
+    if (this.dropped.length === 0) return false;
+    const faults = moves.map(({ kind, aim }) => ({ kind, parameters: aim.parameters }));
+    const hasOverlay = moves.some(({ kind }) => this.survey.overlayKinds.has(kind));
+    return this.hasDropped(variantsOf(this.subject, { nodes, tuning, faults, hasOverlay }));
+  }
+
+  /** An episode keeps its faults, and loses the settings that do not work. */
+  tuningOf(episode: Episode): Episode['tuning'] {
+    const kept: Record<string, string> = {};
+    for (const [name, value] of Object.entries(episode.tuning))
+      if (!this.isDropped(episode, { ...kept, [name]: value })) kept[name] = value;
+    return kept;
+  }
+
+  private varied(each: PooledCase): PooledCase {
+    const { nodes, schedule: faults, network } = each.planned.plan;
+    const cluster = { ...each.planned, nodes: nodes.length, faults, hasOverlay: network === 'overlay' };
+    const variants = variantsOf(this.subject, cluster);
+    const mayNotStart = variants.some(variant => !this.isProven([variant]));
+    return { ...each, purpose: { role: 'episode', ...each.purpose, variants }, mayNotStart };
+  }
+
+  private async examine(episode: Runs): Promise<void> {
+    const failure = ownFailure(episode, this.runs);
+    if (!failure?.path || !failure.variants?.length || this.hasDropped(failure.variants)) return;
+    const { variants, role, result, end, writes, phases } = failure;
+    // A smaller plan counts only if it finds something.
+    if ((role === 'shrink' && result.verdict !== 'fail') || this.isProven(variants)) return;
+    const saved = setupIn(runDirectory(join(this.options.journal.out, failure.path)).plan, this.subject);
+    if (!saved) return;
+    const hadQuorumProof = end === 'complete' && writes > 0 && (saved.plan['quorum'] ?? 'off') !== 'off';
+    const hadFaults = hadQuorumProof || episode.some(({ begun }) => begun.length > 0);
+    const suspects = variants.filter(variant => !this.isProven([variant]));
+    // Most episodes combine their settings anew, and not every crash under faults is worth a control.
+    if (hadFaults && suspects.length === 0) return;
+
+    const loadMs = Math.min(phases?.loadMs ?? 0, hadFaults ? controlMs.mostAfterFaults : Infinity);
+    const timeLimitMs = Math.round(loadMs + controlMs.more * this.subject.slower);
+    const setup = { ...saved, plan: { ...saved.plan, timeLimitMs } };
+    const calm = hadFaults ? await this.control(variants, setup) : episode;
+    if (!ownFailure(calm, this.runs) || !hasWorkingRun(await this.control([], setup))) return;
+    const unshared = ownFailure(calm, this.runs);
+    if (!unshared) return;
+    // The last suspect needs no control, which would only wait for the same deadline.
+    for (const suspect of suspects.slice(0, -1)) {
+      const control = await this.control([suspect], setup);
+      const alone = ownFailure(control, this.runs);
+      if (alone) return this.drop([suspect], alone);
+      if (!hasWorkingRun(control)) return;
+    }
+    this.drop(suspects.length > 0 ? suspects.slice(-1) : variants, unshared);
+  }
+
+  /** It is a check, so it runs even after the budget. */
+  private async control(variants: readonly Variant[], setup: ReplaySetup): Promise<Runs> {
+    const planned = await planControl(this.subject, variants, setup);
+    if (!planned) return [];
+    const each: PooledCase = {
+      name: this.subject.name,
+      planned,
+      expect: null,
+      sameHistoryAs: null,
+      purpose: { role: 'control' },
+      needsNewCluster: true,
+    };
+    const outcome = await this.options.pool.run(this.varied(each), this.options.signal);
+    return outcome ? this.runsOf(outcome) : [];
+  }
+
+  private drop(variants: readonly Variant[], { result }: Execution): void {
+    const before = this.lostKinds();
+    const dropped: Dropped = { variants, reason: result.reasons[0]?.split('\n')[0] ?? result.title, kinds: [] };
+    this.dropped.push(dropped);
+    dropped.kinds = this.lostKinds().filter(kind => !before.includes(kind));
+    this.options.journal.append({ type: 'dropped', name: this.subject.name, ...dropped });
+    this.options.onNotice(droppedInWords(dropped));
+  }
+
+  /** The kinds of fault that apply to the system, but only with dropped variants. */
+  private lostKinds(): string[] {
+    const { faults, space } = this.survey;
+    const isLost = (move: Move): boolean =>
+      (move.nodeCounts ?? space.nodeCounts).every(nodes => this.isDropped({ nodes, moves: [move] }));
+    const kinds = faults.filter(({ unavailable }) => unavailable === null).map(({ kind }) => kind);
+    return kinds.filter(kind => {
+      const moves = space.moves.filter(move => move.kind === kind);
+      // Crash states have no moves.
+      if (moves.length > 0) return moves.every(isLost);
+      return this.hasDropped(variantsOf(this.subject, { faults: [{ kind, parameters: {} }] }));
+    });
+  }
+
+  private hasDropped(variants: readonly Variant[]): boolean {
+    return this.dropped.some(each => hasVariants(variants, each.variants));
+  }
+
+  private isProven(variants: readonly Variant[]): boolean {
+    const key = canonicalJson(variants);
+    if (!this.proven.has(key) && isProven(variants, this.runs)) this.proven.add(key);
+    return this.proven.has(key);
+  }
+
+  private get runs(): Runs {
+    return entriesOfType(this.options.journal, 'run').filter(({ result }) => result.name === this.subject.name);
+  }
+
+  private runsOf(outcome: CaseOutcome): Runs {
+    const paths = everyOutcome(outcome).flatMap(({ directory }) =>
+      directory ? this.options.journal.pathOf(directory) : [],
+    );
+    return this.runs.filter(({ path }) => path !== null && paths.includes(path));
+  }
+}

@@ -1,0 +1,206 @@
+/** An audit never blames the store for its own changes to the cluster. The runs take no time. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Audit } from '../../src/audit/audit.ts';
+import { planReplay } from '../../src/audit/replay.ts';
+import { planFor, subjectOf } from '../../src/audit/subject.ts';
+import { survey } from '../../src/audit/survey/survey.ts';
+import { OrdealError } from '../../src/base/errors.ts';
+import { wallTime, yieldToEventLoop } from '../../src/base/time.ts';
+import { openJournal } from '../../src/cli/run/open-journal.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { capabilitiesFor } from '../../src/fault/kinds/catalogue.ts';
+import { entriesOfType } from '../../src/journal/schema.ts';
+import { onlyShard } from '../../src/orchestrator/episodes/draw.ts';
+import { findingInWords } from '../../src/report/audit/words.ts';
+import { journalResult } from '../../src/report/call/from-journal.ts';
+import { failedStart } from '../../src/verdict/problems.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { instantRun, violation } from '../orchestrator/journal/instant-run.ts';
+import { Workplace } from '../promises/ordeal.ts';
+
+const description = `
+system: {image: kv, nodes: 3, data: /data, command: [kv, '{nodes:{peer},,}'], client: etcd}
+tuning: {LOG: [short], CACHE: [off]}`;
+const subject = await subjectOf('store', {
+  ...parseRunFile(description, 'ordeal.yaml', { environment: {} }).request,
+  seed: '1',
+});
+
+/** Like a host without netem. */
+async function capabilitiesOf({ plan, system }) {
+  const { capabilities } = system.atBest({ ...plan, workload: 'lin-kv' });
+  return { capabilities: new Set([...capabilities].filter(name => name !== 'delay' || plan.network === 'overlay')) };
+}
+
+const needs =
+  name =>
+  ({ plan, preparedFor = [] }) =>
+    preparedFor.includes(name) || capabilitiesFor(plan.schedule).has(name);
+
+/** `isOn` looks only at what the cluster would be started with. */
+const changes = [
+  { variant: { kind: 'nodes', count: 5 }, isOn: ({ plan }) => plan.nodes.length === 5, words: '5 nodes' },
+  {
+    variant: { kind: 'tuning', name: 'LOG', value: 'short' },
+    isOn: ({ plan }) => plan.system.described.pods.pod.environment?.LOG === 'short',
+    words: 'LOG=short',
+  },
+  { variant: { kind: 'overlay' }, isOn: ({ plan }) => plan.network === 'overlay', fault: 'delay', words: 'overlay' },
+  { variant: { kind: 'wrapper' }, isOn: needs('points'), fault: 'io-error', words: 'wrapper' },
+  { variant: { kind: 'disks' }, isOn: needs('stall'), fault: 'disk-stall', words: 'disks' },
+  { variant: { kind: 'clocks' }, isOn: needs('clock'), fault: 'clock', words: 'clocks' },
+];
+
+const beforeFaults = { observed: { writes: 0 } };
+const failures = {
+  'does not start': () => ({
+    ...failedStart(new OrdealError('not ready', { code: 'NODE_NOT_READY' })),
+    ...beforeFaults,
+  }),
+  'dies at once': plan => ({ problems: [died(plan)], ...beforeFaults }),
+  'dies later': plan => ({ problems: [died(plan)] }),
+  'accepts no write': () => ({ isDead: true, ...beforeFaults }),
+  hangs: plan => ({ problems: [violation('writes-unavailable', plan)] }),
+};
+
+function died({ workload }) {
+  return { ...violation('phantom', { workload }), id: 'node-died', signature: `node-died:${workload}` };
+}
+
+/** `store` returns what happens in a run. Ctrl-C comes after the first run for which `stopsAfter` holds. */
+async function audit(store, { out, seed, resumed, stopsAfter = () => false, fault, named = [] }) {
+  const faults = ['kill', 'pause', 'partition', ...(fault ? [fault] : [])];
+  const found = await survey(subject, { workloads: ['lin-kv'], faults, capabilitiesOf });
+  const journal = await openJournal({ command: 'audit', startedAt: wallTime(), shard: onlyShard }, { out, resumed });
+  journal.append({
+    ...{ type: 'audit', name: 'store', claims: subject.claims, workloads: found.workloads, faults: found.faults },
+    ...{ baseline: null, needsFaults: true, namedFaults: named, namedWorkloads: [] },
+  });
+  const interrupt = new AbortController();
+  const { signal } = interrupt;
+  const [ran, notices] = [[], []];
+  let last = Promise.resolve();
+  async function runNow(each, noNewRuns) {
+    if (noNewRuns.aborted) return null;
+    each.onTurn?.();
+    ran.push({ ...each.planned, role: each.purpose.role });
+    const outcome = instantRun(journal, each, store(each.planned) ?? {});
+    if (stopsAfter(each)) interrupt.abort();
+    return outcome;
+  }
+  const pool = {
+    run: (each, noNewRuns) => (last = last.then(yieldToEventLoop).then(() => runNow(each, noNewRuns))),
+    vacancy: () => last.then(yieldToEventLoop),
+  };
+  await new Audit(subject, found, { seed, shard: onlyShard, mostEpisodes: 24 }).run({
+    ...{ pool, journal, signal, noNewRuns: signal, leftMs: () => 900_000 },
+    ...{ onOutcome() {}, onShrunk() {}, onGivenUp() {}, onNotice: sentence => notices.push(sentence) },
+  });
+  journal.append({ type: 'end', interrupted: signal.aborted, seconds: 0 });
+  const { audits, exit } = journalResult(journal);
+  return { ...audits[0], exit, ran, notices, journal };
+}
+
+const anyChange = fc.constantFrom(...changes);
+const anyFailure = fc.constantFrom(...Object.keys(failures));
+
+/** Each change is tried, with seeds and ways to fail at random. */
+function forEachChange(title, check) {
+  test.each(changes)(`$words: ${title}`, async change => {
+    const property = fc.asyncProperty(anyFailure, fc.nat(), async (failure, seed) => {
+      using place = new Workplace();
+      await check(change, failures[failure], { out: place.out, seed: String(seed), fault: change.fault });
+    });
+    await fc.assert(property, { numRuns: fuzzRuns(25, 3), endOnFailure: true });
+  });
+}
+
+forEachChange('a variant that fails without faults is dropped once', async (change, fail, options) => {
+  const { isOn, variant, fault, words } = change;
+  const result = await audit(planned => isOn(planned) && fail(planned.plan), options);
+  fc.pre(result.ran.some(isOn));
+  const kinds = fault ? [fault] : [];
+  expect(result).toMatchObject({ exit: 0, findings: [], inconclusive: [], dropped: [{ variants: [variant], kinds }] });
+  expect(result.notices).toEqual([expect.stringContaining(words)]);
+  expect(result.notes).toEqual(result.notices);
+  expect(result.episodes).toBe(23);
+  expect(result.ran.filter(isOn).length).toBeLessThanOrEqual(3);
+  const lost = result.faults.filter(({ unavailable }) => unavailable?.includes(words) && kinds.length > 0);
+  expect(lost.map(({ kind }) => kind)).toEqual(expect.arrayContaining(kinds));
+});
+
+forEachChange('Ctrl-C at any run and a resumption change nothing', async ({ isOn, variant }, fail, options) => {
+  const store = planned => isOn(planned) && fail(planned.plan);
+  let left = 1 + (Number(options.seed) % 5);
+  let hasFailed = false;
+  const stopsAfter = ({ planned }) => (hasFailed ||= isOn(planned)) && --left === 0;
+  const first = await audit(store, { ...options, stopsAfter });
+  fc.pre(first.exit === 130 || first.exit === 1);
+  const second = await audit(store, { ...options, resumed: first.journal });
+  expect(second).toMatchObject({ exit: 0, findings: [], dropped: [{ variants: [variant] }] });
+  expect(second.ran.filter(each => isOn(each) && each.role === 'episode')).toEqual([]);
+});
+
+forEachChange('a wrong response remains a finding, and names the variant', async (change, fail, options) => {
+  const { isOn, variant, words } = change;
+  function store(planned) {
+    if (!isOn(planned)) return null;
+    const { problems = [] } = Number(options.seed) % 2 ? fail(planned.plan) : {};
+    return { problems: [violation('phantom', planned.plan), ...problems.filter(({ kind }) => kind === 'violation')] };
+  }
+  const { exit, findings, ran } = await audit(store, options);
+  fc.pre(ran.some(isOn));
+  const finding = findings.find(({ signature }) => signature === 'phantom:lin-kv');
+  expect([exit, finding.variants]).toEqual([1, expect.arrayContaining([variant])]);
+  expect([findingInWords(finding), finding.sentences.at(-1)]).toEqual(Array(2).fill(expect.stringContaining(words)));
+});
+
+forEachChange('a crash or hang that needs a fault remains a finding', async ({ isOn, variant }, _, options) => {
+  const fail = failures[Number(options.seed) % 2 ? 'dies later' : 'hangs'];
+  const result = await audit(each => isOn(each) && each.plan.schedule.length > 0 && fail(each.plan), options);
+  fc.pre(result.ran.some(each => isOn(each) && each.plan.schedule.length > 0));
+  expect(result).toMatchObject({ exit: 1, notes: [], findings: [{ variants: expect.arrayContaining([variant]) }] });
+});
+
+test('a failure that the described cluster shares is not excused', async () => {
+  const property = fc.asyncProperty(anyChange, anyFailure, fc.nat(), async ({ isOn, fault }, failure, seed) => {
+    using place = new Workplace();
+    let isBroken = false;
+    const store = planned => (isBroken ||= isOn(planned)) && failures[failure](planned.plan);
+    const result = await audit(store, { out: place.out, seed: String(seed), fault });
+    fc.pre(isBroken);
+    expect([result.exit > 0, result.dropped, result.notices]).toEqual([true, undefined, []]);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(100, 10), endOnFailure: true });
+});
+
+test('a healthy store needs no control, and a finding on the described cluster names no variant', async () => {
+  using place = new Workplace();
+  const store = ({ plan }) => plan.episode === 1 && { problems: [violation('phantom', plan)] };
+  const { findings, ran } = await audit(store, { out: place.out, seed: '1', fault: 'delay' });
+  expect(ran.filter(({ role }) => role === 'control')).toEqual([]);
+  expect(findings.map(({ variants, sentences }) => [variants, sentences])).toEqual([[undefined, ['phantom']]]);
+});
+
+test('a named fault that needs a dropped variant is unavailable', async () => {
+  using place = new Workplace();
+  const store = ({ plan }) => plan.network === 'overlay' && failures['does not start']();
+  const { exit } = await audit(store, { out: place.out, seed: '1', fault: 'delay', named: ['delay'] });
+  expect(exit).toBe(69);
+});
+
+test('neither shrinking nor a replay gives a custom store fewer nodes than described', async () => {
+  using place = new Workplace();
+  const { ran, journal } = await audit(({ plan }) => ({ problems: [violation('phantom', plan)] }), {
+    out: place.out,
+    seed: '1',
+  });
+  expect(entriesOfType(journal, 'shrunk')).not.toEqual([]);
+  expect(Math.min(...ran.map(({ plan }) => plan.nodes.length))).toBe(3);
+  const replayOn = nodes => planReplay(subject, { workload: 'lin-kv', setup: { nodes, tuning: {}, plan: {} } });
+  expect([await replayOn(1), (await replayOn(3)).plan.nodes]).toEqual([
+    null,
+    (await planFor(subject, 'lin-kv')).plan.nodes,
+  ]);
+});
