@@ -105,30 +105,35 @@ async function audit(store, { out, seed, resumed, stopsAfter = () => false, faul
 const anyChange = fc.constantFrom(...changes);
 const anyFailure = fc.constantFrom(...Object.keys(failures));
 
-/** Each change is tried, with seeds and ways to fail at random. */
-function forEachChange(title, check) {
+/** Each change is tried, with seeds and ways to fail at random. A quick run has one way, unless `examples` has more. */
+function forEachChange(title, check, examples = []) {
   test.each(changes)(`$words: ${title}`, async change => {
     const property = fc.asyncProperty(anyFailure, fc.nat(), async (failure, seed) => {
       using place = new Workplace();
       await check(change, failures[failure], { out: place.out, seed: String(seed), fault: change.fault });
     });
-    await fc.assert(property, { numRuns: fuzzRuns(25, 3), endOnFailure: true });
+    const numRuns = fuzzRuns(25, Math.max(1, examples.length));
+    await fc.assert(property, { numRuns, examples, endOnFailure: true, seed: changes.indexOf(change) });
   });
 }
 
-forEachChange('a variant that fails without faults is dropped once', async (change, fail, options) => {
+async function expectDroppedOnce(change, fail, options) {
   const { isOn, variant, fault, words } = change;
   const result = await audit(planned => isOn(planned) && fail(planned.plan), options);
   fc.pre(result.ran.some(isOn));
-  const kinds = fault ? [fault] : [];
-  expect(result).toMatchObject({ exit: 0, findings: [], inconclusive: [], dropped: [{ variants: [variant], kinds }] });
+  expect(result).toMatchObject({ exit: 0, findings: [], inconclusive: [], dropped: [{ variants: [variant] }] });
   expect(result.notices).toEqual([expect.stringContaining(words)]);
   expect(result.notes).toEqual(result.notices);
   expect(result.episodes).toBe(23);
   expect(result.ran.filter(isOn).length).toBeLessThanOrEqual(3);
-  const lost = result.faults.filter(({ unavailable }) => unavailable?.includes(words) && kinds.length > 0);
-  expect(lost.map(({ kind }) => kind)).toEqual(expect.arrayContaining(kinds));
-});
+  const lost = result.faults.filter(({ unavailable }) => unavailable?.startsWith('the store does not work'));
+  const [{ kinds }] = result.dropped;
+  expect(lost.map(({ kind }) => kind)).toEqual(kinds);
+  expect([fault, 'kill', 'pause', 'partition'].filter(kind => kinds.includes(kind))).toEqual(fault ? [fault] : []);
+}
+
+const everyFailure = Object.keys(failures).map((failure, seed) => [failure, seed]);
+forEachChange('a variant that fails without faults is dropped once', expectDroppedOnce, everyFailure);
 
 forEachChange('Ctrl-C at any run and a resumption change nothing', async ({ isOn, variant }, fail, options) => {
   const store = planned => isOn(planned) && fail(planned.plan);

@@ -1,4 +1,4 @@
-/** The trial start of an audit takes holds and clock faults only from a store that cannot be traced. */
+/** The trial start of an audit takes holds and clock faults only from a store that its runtime has started without them. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
@@ -35,6 +35,10 @@ test('starts that fail for a while, for whatever reason, take no fault', async (
   await fc.assert(property, { numRuns: 30 });
 });
 
-test.each([false, true])('nodes that start only untraced lose those faults: fallback %s', async fallsBack => {
-  expect(await capabilitiesAfter({ failures: 0, fallsBack, isTraceable: false })).toEqual(['kill']);
+test('nodes that the runtime starts untraced lose those faults', async () => {
+  expect(await capabilitiesAfter({ failures: 0, fallsBack: true, isTraceable: false })).toEqual(['kill']);
+});
+
+test("nodes that do not start keep them, since the audit's controls find out why", async () => {
+  expect(await capabilitiesAfter({ failures: 0, fallsBack: false, isTraceable: false })).toEqual(all);
 });
