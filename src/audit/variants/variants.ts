@@ -11,20 +11,27 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ReplaySetup } from '../../journal/audit-schema.ts';
 import { type Execution, hasWrongResponse } from '../../journal/execution.ts';
 import { entriesOfType } from '../../journal/schema.ts';
+import { episodesIn, hasWorkingRun, isProven, ownFailure, type Runs } from '../../journal/variant-evidence.ts';
 import { type Dropped, droppedInWords, hasVariants, type Variant } from '../../journal/variants.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
+import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
+import type { Pool } from '../../orchestrator/pool/pool.ts';
 import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
 import { runDirectory } from '../../run/run-directory.ts';
-import type { AuditOptions } from '../audit.ts';
+import { isFailure } from '../../verdict/verdict.ts';
 import type { Episode, Move } from '../planner/space.ts';
 import { setupIn } from '../replay.ts';
 import type { Subject } from '../subject.ts';
 import type { Survey } from '../survey/survey.ts';
 import { planControl, variantsOf } from './cluster.ts';
-import { episodesIn, hasWorkingRun, isProven, ownFailure, type Runs } from './evidence.ts';
 
-type Options = Pick<AuditOptions, 'pool' | 'journal' | 'signal' | 'onNotice'>;
+interface Options {
+  readonly pool: Pick<Pool, 'run'>;
+  readonly journal: JournalWriter;
+  readonly signal: AbortSignal;
+  readonly onNotice: (sentence: string) => void;
+}
 
 /** A control lasts as long as the run that failed, and a little more. After faults that was mostly their time, so there is a limit. */
 const controlMs = { more: 2_500, mostAfterFaults: 10_000 };
@@ -99,7 +106,7 @@ export class Variants {
     if (!failure?.path || !failure.variants?.length || this.hasDropped(failure.variants)) return;
     const { variants, role, result, end, writes, phases } = failure;
     // A smaller plan counts only if it finds something.
-    if ((role === 'shrink' && result.verdict !== 'fail') || this.isProven(variants)) return;
+    if ((role === 'shrink' && !isFailure(result.verdict)) || this.isProven(variants)) return;
     const saved = setupIn(runDirectory(join(this.options.journal.out, failure.path)).plan, this.subject);
     if (!saved) return;
     const hadQuorumProof = end === 'complete' && writes > 0 && (saved.plan['quorum'] ?? 'off') !== 'off';

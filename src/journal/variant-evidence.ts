@@ -1,9 +1,9 @@
 /** What the runs of one system show about the clusters that they ran on. */
-import { groupBy } from '../../base/group-by.ts';
-import { runsOfDeadClusters } from '../../journal/dead-clusters.ts';
-import type { Execution } from '../../journal/execution.ts';
-import { hasVariants, type Variant } from '../../journal/variants.ts';
-import { isRoutine } from '../../verdict/verdict.ts';
+import { groupBy } from '../base/group-by.ts';
+import { runsOfDeadClusters } from './dead-clusters.ts';
+import type { Execution } from './execution.ts';
+import { hasVariants, type Variant } from './variants.ts';
+import { isRoutine } from '../verdict/verdict.ts';
 
 export type Runs = readonly Execution[];
 
