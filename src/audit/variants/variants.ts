@@ -150,7 +150,9 @@ export class Variants {
 
   private drop(variants: readonly Variant[], { result }: Execution): void {
     const before = this.lostKinds();
-    const dropped: Dropped = { variants, reason: result.reasons[0]?.split('\n')[0] ?? result.title, kinds: [] };
+    // The first line may end with a clause that introduces the others.
+    const reason = result.reasons[0]?.split('\n')[0]?.replace(/;[^;]*:$/, '') ?? result.title;
+    const dropped: Dropped = { variants, reason, kinds: [] };
     this.dropped.push(dropped);
     dropped.kinds = this.lostKinds().filter(kind => !before.includes(kind));
     this.options.journal.append({ type: 'dropped', name: this.subject.name, ...dropped });
