@@ -24,7 +24,7 @@ const functions = {
   write: { request: { method: 'PUT', path: '/{key}', body: '{value}' }, ok: 200 },
 };
 
-async function audit(mode: string) {
+async function audit(mode: 'exits' | 'invents') {
   using place = new Workplace();
   const [file, program] = ['ordeal.yaml', 'server.cjs'].map(name => join(place.out, name));
   const system = {
@@ -37,17 +37,20 @@ async function audit(mode: string) {
     client: { port: 8080, functions },
   };
   writeFileSync(program, server);
-  writeFileSync(file, JSON.stringify({ system, 'data-kinds': 'none', 'cold-keys': 0, idle: '0s' }));
-  const scope = ['--workload', 'rw-kv', '--fault', 'crash-point', '--rate', '100', '--seed', '1'];
+  writeFileSync(
+    file,
+    JSON.stringify({ system, 'data-kinds': 'none', 'cold-keys': 0, idle: '0s', 'converge-within': '2s' }),
+  );
+  const fault = mode === 'exits' ? 'crash-point' : 'clock';
+  const scope = ['--workload', 'rw-kv', '--fault', fault, '--rate', '100', '--seed', '1'];
   const budget = ['--episodes', '2', '--jobs', '1', '--bail'];
   const { exit, stdout, stderr } = await place.ordeal('audit', file, ...scope, ...budget, '--json');
   return { exit, ...(stdout && JSON.parse(stdout).audits[0]), output: stderr };
 }
 
-const variants = [{ kind: 'wrapper' }];
-
 test.concurrent('a store that does not start under the wrapper lacks its faults', async ({ expect }) => {
   const result = await audit('exits');
+  const variants = [{ kind: 'wrapper' }];
   expect(result, result.output).toMatchObject({ exit: 69, passed: 1, findings: [], dropped: [{ variants }] });
   expect(result.output).toContain('not tested with the wrapper');
 });
@@ -56,5 +59,5 @@ test.concurrent('a store that invents values under the wrapper fails, and the fi
   const { exit, notes, findings, output } = await audit('invents');
   expect([exit, notes], output).toEqual([1, []]);
   const invented = findings.find(({ guarantee }) => guarantee === 'integrity');
-  expect(invented.variants).toEqual(expect.arrayContaining(variants));
+  expect(invented.variants).toEqual([{ kind: 'clocks' }]);
 });
