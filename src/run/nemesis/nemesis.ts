@@ -301,8 +301,7 @@ export class RunningNemesis implements AsyncDisposable {
     this.store.faultEnds(id);
     const isUndone = await this.undo(admitted);
     measured = { ...measured, ...this.failovers.finish(id) };
-    if (!isUndone) return false;
-    if (failure === null && fault.effectAfterEnd && !this.options.signal.aborted)
+    if (isUndone && failure === null && fault.effectAfterEnd && !this.options.signal.aborted)
       measured = {
         ...measured,
         ...(await this.measure(fault, fault.effectAfterEnd.bind(fault), isInterleaved(admitted))),
@@ -312,6 +311,7 @@ export class RunningNemesis implements AsyncDisposable {
       ? { from: startedAt, until: procedure.works === 'at-begin' ? cutFrom : clock.now() }
       : (groups || holds === 'process') && { from: cutFrom, until: cutUntil };
     if (span && measured.tookEffect) this.spans.push({ ...span, kind: name, isProcedure: procedure !== undefined });
+    if (!isUndone) return false;
     const releasedAt = this.inForceUntil.get(id);
     const recovers = changesNodes(holds) && !fault.restartsAtEnd && releasedAt !== undefined;
     this.close(recovers ? { ...measured, releasedAt } : measured);
