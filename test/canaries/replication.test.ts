@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { Workplace } from '../promises/ordeal.ts';
 
 const bench = join(import.meta.dirname, '../../bench/replication');
@@ -37,4 +38,34 @@ test.concurrent('the correct store passes the same rounds, and more', async () =
   const { exit, output } = await run('none', '--fault', 'elections', '--time-limit', '15s');
   expect(exit, output).toBe(0);
   expect(output).toMatch(/[1-9]\d* changes of leader/);
+});
+
+/** With only changes of members, the first round of this seed cuts off the newcomer. */
+async function interrupt(mutant, ...flags) {
+  using place = new Workplace();
+  const config = parse(readFileSync(join(bench, 'raft/procedures.yaml'), 'utf8'));
+  const system = { ...config.system, environment: { MUTANT: mutant }, maintenance: undefined };
+  writeFileSync(join(place.out, 'ordeal.yaml'), stringify({ ...config, system }));
+  const { exit, stdout, stderr } = await place.ordeal(
+    'run',
+    'ordeal.yaml',
+    '--fault',
+    'procedures',
+    '--seed',
+    '6',
+    ...flags,
+  );
+  return { exit, output: stdout + stderr };
+}
+
+test.concurrent('a newcomer that founds its own cluster while it is cut off fails', async () => {
+  const { exit, output } = await interrupt('join-or-found', '--time-limit', '2m', '--bail');
+  expect(exit, output).toBe(1);
+  expect(output).toContain('not linearizable');
+});
+
+test.concurrent('the correct store passes the same interrupted change of members', async () => {
+  const { exit, output } = await interrupt('none', '--time-limit', '14s');
+  expect(exit, output).toBe(0);
+  expect(output).toContain('replace-member 1 of 1');
 });
