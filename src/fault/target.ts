@@ -93,11 +93,11 @@ export function onlyRunning({ targets, note }: Targets, states: ReadonlyMap<Node
   const statusOf = (node: NodeName): string => states.get(node)?.status ?? 'running';
   const strays = targets
     .filter(node => statusOf(node) !== 'running')
-    .map(node =>
-      states.get(node)?.isDamaged
-        ? `${node} is down with damaged files`
-        : `${node} is ${statusOf(node)}, but not because of a fault`,
-    );
+    .map(node => {
+      if (states.get(node)?.isDamaged) return `${node} is down with damaged files`;
+      if (states.get(node)?.isAbsent) return `${node} was not a member at that moment`;
+      return `${node} is ${statusOf(node)}, but not because of a fault`;
+    });
   const running = targets.filter(node => statusOf(node) === 'running');
   return { targets: running, note: [note ?? [], strays].flat().join('; ') || null };
 }
