@@ -279,7 +279,9 @@ test('data is destroyed at most once per episode, and an unclaimed fault never h
     fc.property(fc.nat(), seed => {
       for (const episode of draw(new Planner(space, Random.fromSeed(seed)), 120, () => [`${rare++}`])) {
         const kinds = kindsOf(episode);
-        if (kinds.includes('wipe') || kinds.includes('replace-member')) expect(episode.schedule).toHaveLength(1);
+        // Only rounds wait until a member is back before they replace the next.
+        if (kinds.includes('wipe') || (kinds.includes('replace-member') && !episode.rounds))
+          expect(episode.schedule).toHaveLength(1);
         if (kinds.includes('power-loss')) expect(kinds).toHaveLength(1);
       }
     }),

@@ -146,7 +146,8 @@ export class Planner {
     const episode = { ...modified(drawn, { ...context, allows }), source: drawn.source };
     this.last = episode;
     this.swarms.noteDrawn(episode);
-    this.recipes.noteDrawn(episode);
+    // A procedure that is interrupted may never complete, so it still needs its own recipe.
+    if (drawn.source !== 'procedures') this.recipes.noteDrawn(episode);
     return episode;
   }
 
