@@ -61,7 +61,9 @@ export class MemberModel {
     const { processes } = supervisor;
     const disks = present(cluster.disks);
     const wipe = async (node: string): Promise<void> => {
-      if (this.committed.has(node)) this.violations.push(`the voter ${node} was wiped`);
+      // A late addition makes a new member, which has no data yet.
+      const isVoter = this.stored.has(node) && this.stored.get(node) === this.committed.get(node);
+      if (isVoter) this.violations.push(`the voter ${node} was wiped`);
       this.stored.delete(node);
       await disks.wipe(node);
     };
@@ -140,8 +142,7 @@ export class MemberModel {
       if ([...this.committed.keys()].every(other => other === member || holds(other))) commit();
     } else if (!goesWrong()) commit();
     else {
-      // An addition has no identity by which the store could tell that it is obsolete, so only a removal is later than a retry.
-      clock.schedule(this.random.fraction() * (command === 'add' ? 400 : 20_000), commit);
+      clock.schedule(this.random.fraction() * 20_000, commit);
       return { code: 1, output: 'timed out' };
     }
     return goesWrong() ? { code: 1, output: 'the response was lost' } : { code: 0, output: '' };
