@@ -37,6 +37,8 @@ export class MemberModel {
   private readonly used = new Set<number>();
   /** The nodes whose change was requested, and is not committed. */
   private readonly requested = new Set<string>();
+  /** The nodes without data whose addition was not requested yet. */
+  private readonly strangers: Set<string>;
   private readonly exits = new Map<string, () => void>();
   private identities = 0;
 
@@ -44,6 +46,7 @@ export class MemberModel {
     const { nodes, spares, seed } = options;
     this.options = options;
     this.random = Random.fromSeed(seed);
+    this.strangers = new Set(spares);
     this.cluster = everything([...nodes]);
     const founders = nodes.filter(node => !spares.includes(node));
     this.committed = new Map(founders.map(node => [node, ++this.identities]));
@@ -65,6 +68,7 @@ export class MemberModel {
       const isVoter = this.stored.has(node) && this.stored.get(node) === this.committed.get(node);
       if (isVoter) this.violations.push(`the voter ${node} was wiped`);
       this.stored.delete(node);
+      this.strangers.add(node);
       await disks.wipe(node);
     };
     const addresses = nodes.map(name => ({ name, address: name, peerAddress: name }));
@@ -94,6 +98,8 @@ export class MemberModel {
     return {
       name,
       launch: async () => {
+        if (this.strangers.has(name) && !this.committed.has(name))
+          this.violations.push(`${name} started as a stranger`);
         await raw.start(name);
         this.join(name);
         const exit = { code: 0, sentence: `${name} exited, because it was removed` };
@@ -125,11 +131,12 @@ export class MemberModel {
     const view = this.views.get(node) ?? new Map<string, number>();
     if (command === 'list') return { code: 0, output: [...view.keys()].join(' ') };
 
+    if (command === 'add') this.strangers.delete(member);
     const identity = command === 'add' ? ++this.identities : view.get(member);
-    const applied = (members: Members): Members => {
+    const applied = (members: Members, removed = identity): Members => {
       const next = new Map(members);
       if (command === 'add' && !next.has(member) && identity) next.set(member, identity);
-      if (command === 'remove' && next.get(member) === identity) next.delete(member);
+      if (command === 'remove' && next.get(member) === removed) next.delete(member);
       return next;
     };
     const commit = (): void => this.commit(member, applied(this.committed));
@@ -139,7 +146,8 @@ export class MemberModel {
       this.views.set(node, applied(view));
       // What all other members hold survives, whichever of them leads next.
       const holds = (other: string): boolean => this.views.get(other)?.has(member) === (command === 'add');
-      if ([...this.committed.keys()].every(other => other === member || holds(other))) commit();
+      if ([...this.committed.keys()].every(other => other === member || holds(other)))
+        this.commit(member, applied(this.committed, this.committed.get(member)));
     } else if (!goesWrong()) commit();
     else {
       clock.schedule(this.random.fraction() * 20_000, commit);

@@ -17,7 +17,12 @@ const timed = (kinds: fc.Arbitrary<Partial<ScheduledFault>>) =>
   fc
     .tuple(kinds, fc.integer({ min: 0, max: 30 }), fc.constantFrom(300, 3_000, 20_000, 90_000))
     .map(([each, at, forMs]) => ({ ...each, beginMs: 100 + 200 * at, endMs: 100 + 200 * at + forMs }));
-const changes = fc.constantFrom(replace, { kind: 'grow', target: 'one' }, { kind: 'resize', target: 'minority' });
+const changes = fc.constantFrom(
+  { ...replace, target: 'n1' },
+  { ...replace, target: 'n2' },
+  { kind: 'grow', target: 'one' },
+  { kind: 'resize', target: 'minority' },
+);
 const others = fc.oneof(
   fc.constantFrom('one', 'minority', 'n1').map(target => ({ ...isolate, target })),
   fc.record({ kind: fc.constantFrom('kill', 'pause'), target: fc.constantFrom('one', 'majority', 'n1') }),
@@ -25,8 +30,8 @@ const others = fc.oneof(
 const cases = fc.record({
   size: fc.integer({ min: 3, max: 5 }),
   faults: fc.tuple(fc.array(timed(changes), { minLength: 1, maxLength: 3 }), fc.array(timed(others), { maxLength: 3 })),
-  /** A node restarts at these times, whatever a change is doing to it. */
-  restarts: fc.array(fc.record({ node: fc.constantFrom('n1', 'n2', 'n3'), atMs: fc.nat(9_000) }), { maxLength: 3 }),
+  /** At these times, the end of another fault starts the nodes that are leaving or joining. */
+  restarts: fc.array(fc.integer({ min: 1, max: 90 }), { maxLength: 8 }),
   healAtMs: fc.constantFrom(4_000, 10_000, 100_000),
   stopsFirst: fc.boolean(),
   seed: fc.nat(),
@@ -48,7 +53,7 @@ test('no voter is wiped, no empty node returns under an old identity, and each c
     const startIfAbsent = async (node: string): Promise<void> => {
       if ((await cluster.processes.inspect(node)).isAbsent) await cluster.processes.start(node);
     };
-    for (const { node, atMs } of restarts) clock.schedule(atMs, () => void startIfAbsent(node));
+    for (const at of restarts) clock.schedule(100 * at + 10, () => void Promise.all(nodes.map(startIfAbsent)));
     await clock.until(healAtMs);
     await clock.run(nemesis.heal());
     await clock.advance(20_000);
