@@ -156,6 +156,7 @@ forEachChange('a wrong response remains a finding, and names the variant', async
   }
   const { exit, findings, ran } = await audit(store, options);
   fc.pre(ran.some(isOn));
+  expect(ran.filter(({ role }) => role === 'control')).toEqual([]);
   const finding = findings.find(({ signature }) => signature === 'phantom:lin-kv');
   expect([exit, finding.variants]).toEqual([1, expect.arrayContaining([variant])]);
   expect([findingInWords(finding), finding.sentences.at(-1)]).toEqual(Array(2).fill(expect.stringContaining(words)));

@@ -102,6 +102,8 @@ export class Variants {
   }
 
   private async examine(episode: Runs): Promise<void> {
+    // Nothing excuses that, so controls would only delay its report.
+    if (episode.some(run => isFailure(run.result.verdict) && hasWrongResponse(run))) return;
     const failure = ownFailure(episode, this.runs);
     if (!failure?.path || !failure.variants?.length || this.hasDropped(failure.variants)) return;
     const { variants, role, result, end, writes, phases } = failure;
