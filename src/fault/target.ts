@@ -21,7 +21,7 @@ export const targetWords = {
   one: 'one node, chosen by the seed',
   minority: 'the largest strict minority, chosen by the seed; a fault that destroys data stays within `tolerates`',
   majority: 'the smallest majority, chosen by the seed',
-  primaries: 'the leaders when the fault begins, or the last known ones; one node if there has been no leader',
+  primaries: 'the leaders when the fault begins, or the last known ones; one node if none has led, or all do',
   'last:elected':
     'the node that became leader last, even if an earlier leader has not noticed; without leaders, each node in turn',
   followers: 'one follower at the start of the fault; any node when no leader is known',
@@ -147,6 +147,8 @@ function resolveByRole(target: TargetWord, free: readonly NodeName[], context: T
       targets: free.slice(0, 1),
       note: context.nodes.length > 1 ? 'chosen at random because no primary is known' : null,
     };
+  if (aimsAtLeader(target) && primaries.length === context.nodes.length && primaries.length > 1)
+    return { targets: free.slice(0, 1), note: 'chosen at random because every node leads' };
   if (aimsAtLeader(target)) return withoutBusy(primaries, context);
   const targets = free.filter(node => !primaries.includes(node)).slice(0, 1);
   return { targets, note: targets.length > 0 ? null : 'another fault is acting on every follower' };

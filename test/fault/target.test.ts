@@ -68,6 +68,12 @@ describe('targets', () => {
     for (const word of Object.keys(targetWords)) expect(resolve(word, { seed: 7 })).toEqual(resolve(word, { seed: 7 }));
   });
 
+  test('primaries are one node if every node leads, and the fault says so', () => {
+    const chosen = seeds.map(seed => resolve('primaries', { primaries: nodes, seed }));
+    expect(chosen.every(({ targets, note }) => targets.length === 1 && note !== null)).toBe(true);
+    expect(new Set(chosen.flatMap(({ targets }) => targets)).size).toBe(nodes.length);
+  });
+
   test('primaries are all nodes that say that they lead', () => {
     expect(resolve('primaries', { primaries: ['n4', 'n2'] })).toEqual({ targets: ['n2', 'n4'], note: null });
   });
