@@ -3,13 +3,17 @@ import { groupBy } from './group-by.ts';
 import { sum } from './sum.ts';
 import { countOf } from './text.ts';
 
+/** How many nodes say that they lead while there is no fault. `unknown`: the store does not tell, or was contradicted. */
+export const leaderCounts = ['one', 'several', 'none', 'unknown'] as const;
+export type LeaderCount = (typeof leaderCounts)[number];
+
 export interface Stakes {
-  /** How often another node became leader, as the nodes' roles show. */
+  /** How often another node became leader, as the nodes' roles show. Counted only with one leader. */
   readonly leaderChanges: number;
-  /** Set if the roles named no single leader, so that its changes could not be counted. */
-  readonly isLeaderUnknown?: boolean | undefined;
+  /** Older formats omit it. */
+  readonly leaders?: LeaderCount | undefined;
   readonly partitions: number;
-  /** The partitions during which one side acknowledged a write, and a live node on the other side was asked. */
+  /** The partitions during which one side acknowledged a write, and a live node on the other side was asked for the same key. */
   readonly contested: number;
   /** Missing if no procedure took effect. */
   readonly procedures?: readonly ProcedureCount[] | undefined;
@@ -20,6 +24,17 @@ export interface ProcedureCount {
   readonly count: number;
   /** How many of those a partition, kill or pause overlapped. */
   readonly overlapped: number;
+}
+
+/** `claims` has one entry for each node, which is null if the node did not tell. */
+export function countLeaders(claims: readonly (boolean | null)[]): LeaderCount {
+  const count = claims.filter(leads => leads).length;
+  if (count > 0) return count === 1 ? 'one' : 'several';
+  return claims.length === 0 || claims.includes(null) ? 'unknown' : 'none';
+}
+
+export function countsChanges({ leaders = 'one' }: Pick<Stakes, 'leaders'> = {}): boolean {
+  return leaders === 'one';
 }
 
 /** Has no `stakes` if none of the parts has, as in older formats. */
@@ -44,7 +59,9 @@ export function totalStakes(parts: readonly { readonly stakes?: Stakes | undefin
     contested: total('contested'),
     ...(procedures.length > 0 && { procedures }),
   };
-  return { stakes: { ...counts, ...(all.every(each => each.isLeaderUnknown) && { isLeaderUnknown: true }) } };
+  // No change in some parts says nothing about the parts in which they were not counted.
+  const telling = all.find(each => each.leaderChanges > 0) ?? all.find(each => !countsChanges(each)) ?? all[0];
+  return { stakes: { ...counts, ...(telling?.leaders && { leaders: telling.leaders }) } };
 }
 
 /** Null if there was no partition, change of leader or procedure. */
@@ -54,10 +71,16 @@ export function stakesInWords(stakes: Stakes): string | null {
   return [electionsInWords(stakes) ?? [], overlaps].flat().join('; ') || null;
 }
 
-function electionsInWords({ leaderChanges, isLeaderUnknown, partitions, contested }: Stakes): string | null {
-  const changes = isLeaderUnknown ? 'changes of leader are unknown' : `${countOf(leaderChanges, 'change')} of leader`;
+const uncounted = {
+  several: 'several nodes lead, so changes of leader are unknown',
+  none: 'no node says that it leads',
+  unknown: 'changes of leader are unknown',
+} as const;
+
+function electionsInWords({ leaderChanges, leaders = 'one', partitions, contested }: Stakes): string | null {
+  const changes = leaders === 'one' ? `${countOf(leaderChanges, 'change')} of leader` : uncounted[leaders];
   if (partitions === 0) return leaderChanges > 0 ? changes : null;
   const share = `in ${contested} of ${countOf(partitions, 'partition')}`;
-  const sentence = `${changes}; ${share}, one side acknowledged writes while the other was asked`;
+  const sentence = `${changes}; ${share}, one side wrote a key that the other was asked for`;
   return contested > 0 ? sentence : `${sentence}, so a split brain would have gone unnoticed`;
 }

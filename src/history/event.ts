@@ -164,6 +164,8 @@ export interface Role {
   readonly leads: boolean;
   /** The node's term or epoch, if it reports one. */
   readonly term?: number;
+  /** The error that a node gave instead of claiming the role. Not recorded. */
+  readonly error?: string;
 }
 
 /** The role of a node that a fault hits. `any`: the fault hits no node, or no node says that it leads. */
@@ -174,7 +176,7 @@ export type HitRole = (typeof hitRoles)[number];
  * A node reported a new role. An unresponsive node keeps its role until its process dies. Two leaders can coexist briefly,
  * because an isolated leader takes time to notice.
  */
-export interface RoleEvent extends Recorded, Role {
+export interface RoleEvent extends Recorded, Omit<Role, 'error'> {
   readonly type: 'role';
   readonly node: NodeName;
 }

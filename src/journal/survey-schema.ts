@@ -19,6 +19,10 @@ export const surveySchema = z.object({
   nodes: z
     .array(z.object({ name: text, role: z.enum(['serves', 'separate', 'rejects', 'silent']), evidence }))
     .readonly(),
+  roles: z
+    .array(z.object({ name: text, leads: z.boolean().nullable(), error: text.optional() }))
+    .readonly()
+    .optional(),
   operations: z.array(z.object({ name: z.enum(abilities), of: text, ...result })).readonly(),
   valueBytes: z.record(text, z.int()).optional().describe('by workload, the largest text that came back intact'),
   workloads: z.array(z.object({ name: text, ...result, sentAs: text.exactOptional() })).readonly(),

@@ -117,7 +117,7 @@ export class Roles implements Disposable {
     if (role.leads === last?.role.leads && role.term === last.role.term) return role;
     if (this.options.recorded?.includes(node) === false) return role;
     try {
-      recorder.role(node, role);
+      recorder.role(node, { leads: role.leads, ...(role.term !== undefined && { term: role.term }) });
     } catch {
       // The history cannot be written, as whoever records next is told, too.
     }

@@ -43,6 +43,13 @@ export interface NodeFact extends Pick<Result, 'evidence'> {
   readonly role: 'serves' | 'separate' | 'rejects' | 'silent';
 }
 
+export interface RoleFact {
+  readonly name: NodeName;
+  /** Null if the node did not tell. */
+  readonly leads: boolean | null;
+  readonly error?: string | undefined;
+}
+
 export interface StoreFacts {
   /** Until the system was open. */
   readonly startMs: number;
@@ -50,6 +57,8 @@ export interface StoreFacts {
   readonly firstAnswerMs: number | null;
   /** Empty if no operation worked. */
   readonly nodes: readonly NodeFact[];
+  /** Of the nodes that may lead. Empty if the store has no way to tell. */
+  readonly roles?: readonly RoleFact[] | undefined;
   readonly operations: readonly OperationFact[];
   /** By the workload whose operations were used, the largest text that came back intact; 0 if none did. */
   readonly valueBytes?: Readonly<Record<string, number>> | undefined;

@@ -1,13 +1,17 @@
 /** The store that a survey talks to: a cluster that it starts without faults, or one that is already running. */
 import type { NodeName } from '../base/names.ts';
 import { Random } from '../base/random.ts';
+import { hide } from '../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../base/time.ts';
+import { messageOf } from '../client/client.ts';
 import type { Workload } from '../generator/workload.ts';
 import { makeFolder } from '../run/make-folder.ts';
+import { leaderCandidates } from '../run/nemesis/scopes.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { runDirectory } from '../run/run-directory.ts';
 import { takesClients } from '../run/spares.ts';
 import type { OpenOptions, OpenSystem } from '../system/system.ts';
+import type { RoleFact } from './facts.ts';
 import type { Dialect } from './questions.ts';
 
 export interface RunningStore extends Pick<OpenSystem, 'connect'> {
@@ -26,6 +30,8 @@ export interface Store extends AsyncDisposable {
   /** Whether it has clients for other dialects than the one that it was opened for. */
   readonly speaksAll: boolean;
   clientsFor(dialect: Dialect): Promise<OpenSystem['connect']>;
+  /** Never rejects. */
+  roles(): Promise<readonly RoleFact[]>;
   /** Resolves with a sentence if a node dies. */
   readonly crashed: Promise<string>;
   /** See `OpenSystem`. */
@@ -34,6 +40,7 @@ export interface Store extends AsyncDisposable {
 
 const never = new Promise<never>(() => undefined);
 const openDeadlineMs = 30_000;
+const roleDeadlineMs = 2_000;
 
 export function runningStore({ nodes, connect }: RunningStore): Store {
   return {
@@ -41,6 +48,7 @@ export function runningStore({ nodes, connect }: RunningStore): Store {
     clientIsProgram: false,
     speaksAll: true,
     clientsFor: async () => connect,
+    roles: async () => [],
     crashed: never,
     refusal: never,
     [Symbol.asyncDispose]: async () => undefined,
@@ -85,8 +93,19 @@ export async function startStore(planned: PlannedRun, first: Dialect, options: S
       const other = await (open.inNamespace?.({ ...own, isFirst: false }) ?? open.forWorkload?.(own));
       return (other ?? open).connect;
     },
+    roles: () =>
+      Promise.all((open.role ? leaderCandidates(open.cluster) : []).map(node => roleOf(node, open, options))),
     crashed: open.cluster.crashed,
     refusal: open.refusal ?? never,
     [Symbol.asyncDispose]: () => open[Symbol.asyncDispose](),
   };
+}
+
+async function roleOf(name: NodeName, open: OpenSystem, { clock, signal }: StoreOptions): Promise<RoleFact> {
+  const limit = { clock, signal, deadlineMs: open.roleDeadlineMs ?? roleDeadlineMs, what: 'the request for its role' };
+  const role = await withDeadline(limit, async stop => await open.role?.(name, stop)).catch((error: unknown) => ({
+    leads: null,
+    error: messageOf(error),
+  }));
+  return { name, leads: role?.leads ?? null, ...(role?.error && { error: hide(role.error) }) };
 }

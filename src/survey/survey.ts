@@ -52,11 +52,13 @@ export async function surveyStore(planned: PlannedRun, options: SurveyOptions): 
   const begunAt = clock.now();
   let startMs: number;
   let speaksAll: boolean;
+  let roles: StoreFacts['roles'];
   {
     await using store = await start(first);
     startMs = Math.round((clock.now() - begunAt) / nanosPerMs);
     speaksAll = store.speaksAll;
     await visit(speaksAll ? dialects : [first], { ...shared, store });
+    roles = await store.roles();
   }
   for (const dialect of dialects) {
     while (answers.next(dialect)) {
@@ -74,6 +76,7 @@ export async function surveyStore(planned: PlannedRun, options: SurveyOptions): 
     startMs,
     firstAnswerMs,
     nodes: answers.nodes,
+    roles,
     operations: answers.operations(),
     ...(mostBytes > 0 && { valueBytes: answers.valueBytes() }),
     workloads: withBestWays(answers.workloads()),

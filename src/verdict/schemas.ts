@@ -2,6 +2,7 @@
  * Records and policies as they are stored in a run directory.
  */
 import { z } from 'zod';
+import { leaderCounts } from '../base/stakes.ts';
 import { type Claims, faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { exitCode } from '../base/errors.ts';
 import { fingerprintSchema } from '../base/fingerprint-schema.ts';
@@ -75,9 +76,9 @@ export const workSchema = z
 
 export const stakesSchema = z.object({
   leaderChanges: z.int().describe("how often another node became leader, as the nodes' roles show"),
-  isLeaderUnknown: z.boolean().optional().describe('the roles named no single leader, so its changes were not counted'),
+  leaders: z.enum(leaderCounts).optional().describe('how many nodes lead; changes are counted only with `one`'),
   partitions: z.int(),
-  contested: z.int().describe('partitions in which one side acknowledged writes while the other was asked'),
+  contested: z.int().describe('partitions in which one side wrote a key that the other was asked for'),
   procedures: z
     .array(z.object({ kind: z.string(), count: z.int(), overlapped: z.int() }))
     .readonly()

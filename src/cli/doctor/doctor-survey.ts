@@ -6,10 +6,11 @@ import { surveyWorkloads } from '../../audit/survey/survey-workloads.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { uniqueFolder } from '../../base/own-folder.ts';
 import { hide } from '../../base/secrets/secrets.ts';
+import { countLeaders } from '../../base/stakes.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { adviceFrom } from '../../journal/advice.ts';
 import { type RecoveryOptions, recoverEarlierRuns } from '../../orchestrator/recovery/recovery.ts';
-import { factsInWords } from '../../survey/facts.ts';
+import { factsInWords, type StoreFacts } from '../../survey/facts.ts';
 import { surveyStore } from '../../survey/survey.ts';
 import type { Checkup } from './doctor-trial.ts';
 
@@ -32,6 +33,7 @@ export async function surveyConfigured(request: RunRequest, options: RecoveryOpt
     lines = [
       ...(planned.notices ?? []).map(notice => ['skipped', hide(notice)] as const),
       ...factsInWords(facts).map(line => ['hint', line] as const),
+      ...roleLines(facts),
       ...adviceFrom([], { survey: facts }).map(({ text }) => ['skipped', text] as const),
       ...broken.map(({ name, reason }) => ['failed', `${name}: ${reason}`] as const),
       works ? ['ok', 'the store serves the client'] : ['failed', 'no workload works'],
@@ -43,6 +45,22 @@ export async function surveyConfigured(request: RunRequest, options: RecoveryOpt
   if (lines.some(([status]) => status === 'failed')) return [...lines, ['hint', `logs: ${logs.path}`]];
   logs[Symbol.dispose]();
   return lines;
+}
+
+const leaderLines = {
+  one: ['ok', 'primary: one node leads'],
+  several: ['skipped', 'primary: several nodes lead; if the store has one leader, correct the rule'],
+  none: ['skipped', 'primary: no node leads; if the store has a leader, correct the rule'],
+  unknown: ['skipped', 'primary: the leader is unknown'],
+} as const;
+
+export function roleLines({ roles = [] }: Pick<StoreFacts, 'roles'>): Checkup {
+  if (roles.length === 0) return [];
+  const each = roles.map(({ name, leads, error }) => {
+    const role = leads === null ? 'did not tell' : leads ? 'leads' : 'does not lead';
+    return ['hint', `${name} ${role}${error ? `: ${error}` : ''}`] as const;
+  });
+  return [leaderLines[countLeaders(roles.map(({ leads }) => leads))], ...each];
 }
 
 export function failure({ message, hint }: OrdealError): Checkup {

@@ -4,6 +4,7 @@
 import { present } from '../../base/assert.ts';
 import type { FaultFamily, Guarantee } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { countsChanges } from '../../base/stakes.ts';
 import { sum } from '../../base/sum.ts';
 import { totalWork } from '../../base/work.ts';
 import { adviceFrom } from '../../journal/advice.ts';
@@ -144,12 +145,13 @@ function tally(own: readonly Cell[]): AuditRecord['held'][number] {
   const { guarantee, family } = present(own[0]);
   const episodes = onePerEpisode(own.map(({ each }) => each));
   const counts = own.flatMap(({ count }) => count ?? []);
+  const failovers = sum(episodes.map(each => failoversUnder(family, each)));
   return {
     ...{ guarantee, family, episodes: episodes.length, operations: sum(own.map(({ each }) => each.operations)) },
     faults: sum(episodes.flatMap(each => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
     succeeded: sum(own.map(({ each }) => each.succeeded ?? 0)),
     ...(counts.length > 0 && { verified: sum(counts) }),
-    failovers: sum(episodes.map(each => failoversUnder(family, each))),
+    ...((failovers > 0 || episodes.every(({ stakes }) => countsChanges(stakes))) && { failovers }),
   };
 }
 

@@ -5,7 +5,7 @@
  * How it can mislead: roles are polled, so a leader that lasts for less than a second may be missed, unless something waits for one.
  */
 import type { Key, Nanos, NodeName } from '../../base/names.ts';
-import type { Stakes } from '../../base/stakes.ts';
+import type { LeaderCount, Stakes } from '../../base/stakes.ts';
 import type { Clock } from '../../base/time.ts';
 import type { StoreView } from '../../fault/fault.ts';
 import type { FaultRecord, InvokeEvent, Role } from '../../history/event.ts';
@@ -26,10 +26,10 @@ export interface Served {
 export interface ActiveFault extends Pick<FaultRecord, 'targets' | 'groups'> {
   readonly since: Nanos;
   readonly takesDown: boolean;
-  /** The nodes that have acknowledged a write since it began. */
-  readonly writers: Set<NodeName>;
-  /** The live nodes that have been sent a request since then. */
-  readonly asked: Set<NodeName>;
+  /** By what they touched, the nodes that have acknowledged a write since it began. */
+  readonly writers: Map<string, Set<NodeName>>;
+  /** Likewise, the live nodes that have been sent a request since then. */
+  readonly asked: Map<string, Set<NodeName>>;
   /** For each key that the nodes outside the fault were asked for, whether they have served it. */
   readonly keys: Map<Key | null, boolean>;
 }
@@ -66,12 +66,18 @@ export class StoreWatch implements StoreView {
   }
 
   get stakes(): Stakes {
-    return { ...this.counts, ...(!this.knowsLeader && { isLeaderUnknown: true }) };
+    return { ...this.counts, ...(!this.knowsLeader && { leaderChanges: 0 }), leaders: this.leaderCount };
+  }
+
+  get leaderCount(): LeaderCount {
+    if (this.falseLeader !== null || this.reporters.size === 0) return 'unknown';
+    if (this.firstLeaders.size > 1) return 'several';
+    return this.lastElected === null ? 'none' : 'one';
   }
 
   /** Whether the roles name one leader, and nothing has contradicted them. */
   get knowsLeader(): boolean {
-    return this.lastElected !== null && this.firstLeaders.size <= 1 && this.falseLeader === null;
+    return this.leaderCount === 'one';
   }
 
   get hasActiveFault(): boolean {
@@ -133,7 +139,7 @@ export class StoreWatch implements StoreView {
   faultBegan({ id, targets, groups }: FaultRecord, takesDown: boolean): void {
     if (groups) this.counts.partitions++;
     const since = this.options.clock.now();
-    const seen = { writers: new Set<NodeName>(), asked: new Set<NodeName>(), keys: new Map() };
+    const seen = { writers: new Map(), asked: new Map(), keys: new Map() };
     this.active.set(id, { targets, ...(groups && { groups }), since, takesDown, ...seen });
   }
 
@@ -143,27 +149,30 @@ export class StoreWatch implements StoreView {
   }
 
   faultEnds(id: number): void {
-    const { groups, writers = [], asked = [] } = this.active.get(id) ?? {};
+    const { groups, writers = [], asked } = this.active.get(id) ?? {};
     this.active.delete(id);
     const areApart = (one: NodeName, other: NodeName): boolean =>
       one !== other && groups?.some(side => side.includes(one) && side.includes(other)) === false;
-    if ([...writers].some(writer => [...asked].some(node => areApart(writer, node)))) this.counts.contested++;
+    const isContested = ([place, nodes]: [string, Set<NodeName>]): boolean =>
+      [...nodes].some(writer => [...(asked?.get(place) ?? [])].some(node => areApart(writer, node)));
+    if ([...writers].some(isContested)) this.counts.contested++;
   }
 
-  requested({ node, key }: InvokeEvent): void {
+  /** `places` are the keys that it touches, by names that are unique among the workloads. */
+  requested({ node, key }: InvokeEvent, places: readonly string[]): void {
     if (node === null || this.isDown(node)) return;
     for (const { asked, keys, targets } of this.active.values()) {
-      asked.add(node);
+      addTo(asked, places, node);
       if (!targets.includes(node) && !keys.has(key)) keys.set(key, false);
     }
   }
 
-  served({ node, time: sentAt, key }: InvokeEvent, isWrite: boolean): void {
+  served({ node, time: sentAt, key }: InvokeEvent, places: readonly string[], isWrite: boolean): void {
     if (node === null) return;
     this.servedCount++;
     if (!this.hadFault) this.usualServers.add(node);
     for (const { since, writers, keys, targets } of this.active.values()) {
-      if (isWrite && sentAt >= since) writers.add(node);
+      if (isWrite && sentAt >= since) addTo(writers, places, node);
       if (!targets.includes(node) && sentAt >= since) keys.set(key, true);
     }
     for (const listener of this.servedListeners) listener({ node, sentAt, isWrite });
@@ -180,4 +189,8 @@ export class StoreWatch implements StoreView {
     for (const { takesDown, targets } of this.active.values()) if (takesDown && targets.includes(node)) return true;
     return false;
   }
+}
+
+function addTo(nodes: Map<string, Set<NodeName>>, places: readonly string[], node: NodeName): void {
+  for (const place of places) nodes.set(place, (nodes.get(place) ?? new Set()).add(node));
 }

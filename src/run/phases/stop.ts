@@ -60,7 +60,9 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   if (run.touched.functions.size > 0) facts.servedFunctions = [...run.touched.functions].toSorted();
   if (facts.caveats) facts.notes = [...(facts.notes ?? []), ...facts.caveats];
   facts.reach = reachOf(run);
-  if (open.cluster.nodes.length > 1 && plan.schedule.length > 0) facts.stakes = inputs.faults.nemesis.stakes;
+  // An audit learns about leaders from its episode without faults too.
+  const hasStakes = plan.schedule.length > 0 || plan.episode !== undefined;
+  if (open.cluster.nodes.length > 1 && hasStakes) facts.stakes = inputs.faults.nemesis.stakes;
   if (enough?.aborted) facts.endedEarly = (enough.reason as Error).message;
   return { facts, recorded: open.tests?.recorded() ?? [] };
 }

@@ -20,7 +20,7 @@ import {
 } from '../../generator/load.ts';
 import { around } from '../../generator/step.ts';
 import { staggerWithBursts, timeLimit } from '../../generator/timing.ts';
-import { keysOf } from '../../generator/workload.ts';
+import { keysOf, type Workload } from '../../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
 import { QuickRehearsal } from '../rehearsal/quick-rehearsal.ts';
@@ -150,14 +150,14 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
         }
         pending.set(event.process, event);
         invocations++;
-        store.requested(event);
+        store.requested(event, placesOf(workload, event));
         return;
       }
       const invocation = present(pending.get(event.process));
       if (event.type === 'ok') {
         const hasWritten = isWrite(invocation, readFunctions);
         if (hasWritten || !knowsWrites) faults.allow();
-        store.served(invocation, hasWritten);
+        store.served(invocation, placesOf(workload, invocation), hasWritten);
         if (hasWritten) waiting.noteWrite(invocation);
         if (hasWritten) rehearsal.noteWrite(invocation.node);
       }
@@ -233,4 +233,10 @@ function tracked<T>(inner: Generator<T>, report: (latest: Generator<T>) => void)
     },
   };
   return self;
+}
+
+/** The operations of a workload without keys all touch the same data. */
+function placesOf(workload: Workload, invocation: Invocation): readonly string[] {
+  const keys = keysOf(workload, invocation);
+  return keys.length === 0 ? [workload.name] : keys.map(key => `${workload.name} ${key}`);
 }

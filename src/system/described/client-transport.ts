@@ -176,8 +176,8 @@ async function roleOverHttp(
   const options = portOf(context, primary.port);
   const parts = { node: context.node, address: context.address ?? options.endpoint.host };
   await using client = await httpClient(primary, { ...options, parts });
-  const { type } = await client.invoke({ f: 'role', key: null, value: null }, context);
-  return { leads: type === 'ok' };
+  const { type, error } = await client.invoke({ f: 'role', key: null, value: null }, context);
+  return { leads: type === 'ok', ...(error !== undefined && { error }) };
 }
 
 /**

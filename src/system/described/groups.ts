@@ -2,7 +2,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { Role } from '../../history/event.ts';
-import { type CommandResult, outcomeOf } from '../../runtime/command-result.ts';
+import { type CommandResult, outcomeOf, requireSuccess } from '../../runtime/command-result.ts';
 import type { DockerDescription, GroupDescription, PortMap, ProbeContext } from '../docker/description.ts';
 import { commandMaintenance } from './maintenance.ts';
 import { commandMembership } from './membership.ts';
@@ -111,9 +111,10 @@ async function failureOf(command: string, context: ProbeContext): Promise<string
 }
 
 /** From 126 on, exit codes mean that the command could not run or was killed. */
-async function roleByCommand(command: string, context: ProbeContext): Promise<Role | null> {
-  const { code } = await runFilled(command, context);
-  return code === null || code >= 126 ? null : { leads: code === 0 };
+async function roleByCommand(command: string, context: ProbeContext): Promise<Role> {
+  const result = await runFilled(command, context);
+  if (result.code === null || result.code >= 126) requireSuccess(command, result);
+  return result.code === 0 ? { leads: true } : { leads: false, error: `the command ${outcomeOf(result)}` };
 }
 
 /** Fills `{node}` and `{address}`, as in a request. `${node}` is a variable of the shell. */

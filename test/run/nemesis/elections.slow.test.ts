@@ -192,7 +192,7 @@ test('a partition that overlaps the death of its minority has nothing at stake, 
     { id: 2, beginMs: 500, endMs: 2_000, kind: 'partition', target: 'n3', parameters: { shape: 'isolate' } },
   ];
   const { facts } = await runElected({ bug: 'stale' }, { timeLimit: '3s' }, { schedule });
-  expect(facts.stakes).toEqual({ leaderChanges: 0, partitions: 1, contested: 0 });
+  expect(facts.stakes).toEqual({ leaderChanges: 0, leaders: 'one', partitions: 1, contested: 0 });
   expect(facts.notes).toContainEqual(expect.stringContaining('unnoticed'));
 });
 

@@ -56,7 +56,7 @@ test.each(['all', 'last'])(
   'a run says that the roles are unclear, and counts no changes of leader: %s',
   async roles => {
     const { facts } = await runElected({ roles }, { timeLimit: '3s' });
-    expect(facts.stakes.isLeaderUnknown).toBe(true);
+    expect(facts.stakes).toMatchObject({ leaders: roles === 'all' ? 'several' : 'unknown', leaderChanges: 0 });
     expect(facts.notes).toContainEqual(expect.stringContaining('primary rule'));
   },
 );

@@ -139,7 +139,7 @@ describe('a node leads', () => {
     const asking = async (port: number) =>
       await describedWith({ primary: { port, headers: {}, functions: { role: [role] } } }).role?.(context());
     expect(await asking(await listening(200))).toEqual({ leads: true });
-    expect(await asking(await listening(503))).toEqual({ leads: false });
+    expect(await asking(await listening(503))).toEqual({ leads: false, error: expect.stringContaining('503') });
     await expect(asking(1)).rejects.toThrow('ECONNREFUSED');
   });
 });
