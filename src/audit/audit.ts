@@ -34,6 +34,7 @@ import { CrashStates, type TurnOptions } from './crash-states/source.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
 import { Ending } from './ending.ts';
 import { Feedback } from './feedback.ts';
+import { firstLeaders } from './first-leaders.ts';
 import { ReachedFunctions } from './function-coverage.ts';
 import { investigate, type Lead } from './investigate.ts';
 import { leaderNotice } from './leader-notice.ts';
@@ -134,6 +135,7 @@ export class Audit implements EpisodeSource {
       ),
     });
     this.planner.trouble.noteBugs(subject.base.known?.bugs ?? []);
+    this.planner.elections.noteLeaders(firstLeaders(subject));
     this.planner.beginsCalmly = this.needsCalmStart();
   }
 
@@ -204,6 +206,7 @@ export class Audit implements EpisodeSource {
       if (outcome.alongside === undefined) this.settle(outcome);
       options.onOutcome(outcome);
       noteLeader(outcome);
+      this.planner.elections.noteLeaders(execution.stakes?.leaders);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
       const suspects = (found && suspectsOf(outcome, found.signature)) ?? [];

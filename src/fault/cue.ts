@@ -17,6 +17,11 @@ export interface Cue {
   readonly everyNode?: true;
   /** The fault follows this much later. */
   readonly thenMs?: number;
+  /**
+   * The fault that ends on the cue lasts at least this long, and after an election waits a few seconds for keys that have stalled. Both
+   * are skipped once the store has shown a hidden leader, because a write then proves a failover.
+   */
+  readonly leastMs?: number;
   /** Whether clients ignore their rate meanwhile. */
   readonly floods?: true;
   /** Whether clients send only a few operations, until the wait for the next cue starts. */

@@ -265,6 +265,10 @@ export function lengthOf({ beginMs, endMs, when }: Pick<ScheduledFault, 'beginMs
 export function scaled(fault: ScheduledFault, scale: (timeMs: number) => number): ScheduledFault {
   const when = fault.when && { ...fault.when, forMs: scale(fault.when.forMs) };
   const held = fault.failoverWithinMs !== undefined && { failoverWithinMs: scale(fault.failoverWithinMs) };
-  const cued = withCues(fault, cue => ({ ...cue, withinMs: scale(cue.withinMs) }));
+  const cued = withCues(fault, cue => ({
+    ...cue,
+    withinMs: scale(cue.withinMs),
+    ...(cue.leastMs && { leastMs: scale(cue.leastMs) }),
+  }));
   return { ...cued, ...held, beginMs: scale(fault.beginMs), endMs: scale(fault.endMs), ...(when && { when }) };
 }

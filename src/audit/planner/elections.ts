@@ -4,8 +4,9 @@
  */
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
+import type { LeaderCount } from '../../base/stakes.ts';
 import { scaled } from '../../fault/fault.ts';
-import { procedureRound, type RoundName, usualRounds } from '../../fault/rounds/rounds.ts';
+import { leaderlessRounds, procedureRound, type RoundName, usualRounds } from '../../fault/rounds/rounds.ts';
 import { dealer, scheduleRounds } from '../../fault/rounds/schedule.ts';
 import type { Step } from '../../fault/rounds/script.ts';
 import { randomTuning, usualSetup } from './candidates.ts';
@@ -28,14 +29,20 @@ const firstMs = 30_000;
 const tailMs = 700;
 /** Further workloads take turns alongside. Each has its clients, its final reads and its checks. */
 const guests = 2;
+/** Without one leader, the next write is no sign that the store has noticed a cut. This outlasts a quick failure detector. */
+const leastCutMs = 2_000;
+/** The first round hits every node in turn, and so shows whether the store has a hidden leader. */
+const allRounds = usualRounds.toSpliced(1, 0, ...leaderlessRounds);
 
 export class Elections implements Source {
   /** The decks last for the whole audit, so that short episodes together have every round. */
   private readonly deal: ReturnType<typeof dealer>;
+  private readonly dealLeaderless: ReturnType<typeof dealer>;
   private readonly longestMs: number;
   /** Its rounds, unless the user names others. Procedures have a source of their own. */
   private readonly usual: readonly RoundName[];
   private turn = 0;
+  private hasOneLeader = true;
   /** The rounds that earlier episodes did not reach. They come first. */
   private readonly postponed: RoundName[] = [];
 
@@ -43,6 +50,7 @@ export class Elections implements Source {
     this.usual = usual;
     // A slow store may get only one episode, so chance must not decide which rounds that has.
     this.deal = dealer(random, usualRounds.length);
+    this.dealLeaderless = dealer(random.fork('leaderless'), Infinity);
     this.longestMs = longestMs;
   }
 
@@ -50,34 +58,38 @@ export class Elections implements Source {
     const { space, random, allows, omits } = context;
     const setup = this.setupFor(context);
     const nodes = setup && space.replicas?.[setup.nodes];
-    const { names: asked = this.usual, ...aim } = space.rounds ?? {};
+    const { hasOneLeader } = this;
+    const { names: asked = hasOneLeader ? this.usual : allRounds, ...aim } = space.rounds ?? {};
     const wanted = asked.filter(name => (name === procedureRound) === this.usual.includes(procedureRound));
     const names = wanted.filter(name => !omits(name) && (name !== 'catch-up' || space.loads.includes('saturated')));
     if (!setup || !nodes || nodes.length < 2 || names.length === 0) return null;
 
     // Delays may need another network, and so another cluster than that of the survey.
-    const hasDelays = this.turn % 3 !== 0 && !omits('delays');
+    const hasDelays = (this.turn % 3 !== 0 || wanted.includes('slow-down')) && !omits('delays');
     const moveFor = (step: Step): Move | undefined =>
       step.kind === 'delay' && !hasDelays ? undefined : moveLike(step, setup, space);
-    const lengthMs = Math.min(this.longestMs, firstMs * space.slower * 2 ** this.turn);
+    // A store with a hidden leader skips the added rounds' time, and must get as many of the others.
+    const room = asked === allRounds && this.turn === 0 ? 2 : 1;
+    const lengthMs = room * Math.min(this.longestMs, firstMs * space.slower * 2 ** this.turn);
     const slowly = (timeMs: number): number => Math.round(timeMs * space.slower);
     const rounds: PlannedRound[] = [];
     const drafts = scheduleRounds({
       names,
       nodes,
       random,
-      deal: this.deal,
+      deal: hasOneLeader ? this.deal : this.dealLeaderless,
       procedures: space.moves.flatMap(({ kind, aim: { target, parameters }, procedure, isBuiltIn }) =>
         procedure && isBuiltIn !== undefined ? { kind, target, parameters, procedure } : [],
       ),
       mayOverrun: true,
+      leastCutMs: hasOneLeader || omits('long-cuts') ? undefined : leastCutMs,
       nextRound: () => this.postponed.shift(),
       onRound: (name, afterMs) => rounds.push({ name, afterMs: slowly(afterMs) }),
       allows: step => moveFor(step) !== undefined,
       overlap: space.spacing.atOnce > 1,
       timeLimitMs: lengthMs / space.slower,
     });
-    if (drafts.every(({ kind }) => kind === 'delay')) return null;
+    if (drafts.every(({ kind, endsOn }) => kind === 'delay' && !endsOn?.leastMs)) return null;
     const moves = drafts.map(draft => present(moveFor(draft)));
     const endMs = Math.max(...drafts.map(draft => draft.endMs));
     // A cluster keeps working under a mild fault, such as duplicated messages, so that one can last throughout.
@@ -96,6 +108,11 @@ export class Elections implements Source {
     };
     this.turn++;
     return allows(episode) ? episode : null;
+  }
+
+  /** The latest observation counts. */
+  noteLeaders(leaders: LeaderCount | undefined): void {
+    if (leaders) this.hasOneLeader = leaders === 'one';
   }
 
   /** An episode ends early if the store hangs or fails. A bug in one round must not keep the later ones from ever running. */

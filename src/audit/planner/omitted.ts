@@ -6,7 +6,9 @@ import { modifierNames } from './modifiers.ts';
 import { sourceNames } from './shares.ts';
 
 export function omittedIn({ ORDEAL_OMIT: list = '' }: NodeJS.ProcessEnv): readonly string[] {
-  const known: readonly string[] = [...new Set([...sourceNames, ...modifierNames, ...roundNames, 'delays'])];
+  const known: readonly string[] = [
+    ...new Set([...sourceNames, ...modifierNames, ...roundNames, 'delays', 'long-cuts']),
+  ];
   const names = list.split(',').flatMap(name => name.trim() || []);
   const unknown = names.find(name => !known.includes(name));
   if (unknown === undefined) return names;

@@ -28,6 +28,7 @@ const cue = z.strictObject({
   writes: z.int().nonnegative().exactOptional(),
   everyNode: z.literal(true).exactOptional(),
   thenMs: milliseconds.exactOptional(),
+  leastMs: milliseconds.exactOptional(),
   trickles: z.literal(true).exactOptional(),
   floods: z.literal(true).exactOptional(),
   withinMs: milliseconds,

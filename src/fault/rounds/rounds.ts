@@ -18,6 +18,8 @@ export interface RoundContext {
   readonly nodes: readonly NodeName[];
   /** Whether two faults may be active at once. Otherwise one that lasts for the whole round would displace all others. */
   readonly overlap: boolean;
+  /** How long a leader is away at least. @default only until its successor has written */
+  readonly leastCutMs?: number | undefined;
   /** Returns each option once, in random order, before it repeats any. The deck of that name lasts for the whole schedule. */
   readonly deal: <T>(deck: string, options: readonly T[]) => T;
 }
@@ -31,6 +33,9 @@ export const rounds = {
   'catch-up': catchUp,
   rotation,
   random: randomFaults,
+  split: splits,
+  'slow-down': slowDown,
+  'long-absence': longAbsence,
 } as const satisfies Record<string, (context: RoundContext) => void>;
 /** See `procedures.ts`. */
 export const procedureRound = 'procedures';
@@ -42,6 +47,8 @@ export const usualRounds: readonly RoundName[] = [
   ...(['isolate-leader', 'pause-leader', 'kill-leader', 'catch-up', 'rotation', 'duel'] as const),
   ...(['duel', 'chase', 'catch-up', 'duel', 'random', 'duel', 'chase', 'duel', 'random', 'chase'] as const),
 ];
+/** An audit adds these unless the store has exactly one leader. */
+export const leaderlessRounds: readonly RoundName[] = ['split', 'slow-down', 'long-absence'];
 /** The fault kinds that rounds use. */
 export const roundKinds: readonly string[] = ['partition', 'kill', 'pause', 'delay'];
 
@@ -74,10 +81,11 @@ const ousters: readonly (readonly Step[])[] = [
 ];
 
 /** The leader is away until its successor has acknowledged writes. */
-export function failover(steps: readonly Step[], { script, random }: RoundContext): void {
+export function failover(steps: readonly Step[], { script, random, leastCutMs }: RoundContext): void {
   const ousted = steps.filter(script.allows).map(step => script.begin(step));
   if (ousted.length === 0) return;
-  script.until(elected({ writes: 3, thenMs: random.integer(200, 400) }), electionMs);
+  const replaced = elected({ writes: 3, thenMs: random.integer(200, 400) });
+  script.until({ ...replaced, ...(leastCutMs && { leastMs: leastCutMs }) }, electionMs);
   letBack(ousted, script);
 }
 
@@ -231,6 +239,40 @@ function randomFaults({ script, random, deal }: RoundContext): void {
     script.wait(random.integer(100, 800));
     script.end(fault);
   }
+}
+
+/** Where keys live on some of the nodes, only a cut of several nodes takes the quorum from some keys, or gives each side a few. */
+function splits(context: RoundContext): void {
+  const { script, random, nodes } = context;
+  const halves = split('random-halves');
+  if (!script.allows(halves)) return;
+  slowLinks(context);
+  for (const step of [halves, oneWay(nodes.length > 2 ? 'minority' : 'one', 'random')])
+    keep(step, random.integer(2_000, 4_000), script);
+}
+
+/** Each delay doubles the last, so one of them lets a request run out of time between two of its round trips. */
+function slowDown({ script, random, deal }: RoundContext): void {
+  const firstMs = random.integer(130, 170) * deal('slowness', [1, 2]);
+  for (const delayMs of [firstMs, 2 * firstMs, 4 * firstMs]) {
+    const parameters = { delayMs, jitterMs: Math.round(delayMs / 4) };
+    keep({ kind: 'delay', target: 'all', parameters }, 2_000 + delayMs, script);
+  }
+}
+
+/** The others give up on a node, and may discard what they had kept for it. */
+function longAbsence({ script, random, nodes }: RoundContext): void {
+  const node = random.pick(nodes);
+  const [step] = [cut(node), pause(node), kill(node)].filter(script.allows);
+  if (step) keep(step, random.integer(10_000, 14_000), script);
+}
+
+/** A store with a hidden leader needs only the write. */
+function keep(step: Step, leastMs: number, script: Script): void {
+  const fault = script.begin(step);
+  if (fault === null) return;
+  script.until({ writes: 1, leastMs, withinMs: 2_000 }, leastMs);
+  script.end(fault);
 }
 
 function elected(then: Pick<Cue, 'writes' | 'thenMs'>): Cue {

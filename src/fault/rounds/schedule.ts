@@ -17,6 +17,7 @@ export interface RoundsOptions {
   readonly overlap: boolean;
   readonly random: Random;
   readonly timeLimitMs: number;
+  readonly leastCutMs?: RoundContext['leastCutMs'];
   /** Continues the decks of an earlier schedule. @default new ones */
   readonly deal?: RoundContext['deal'];
   /** Whether the last round may end after the time limit. @default false */
@@ -38,7 +39,16 @@ const tailMs = 500;
 const leastShare = 0.6;
 
 export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
-  const { names, nodes, allows, overlap, random, timeLimitMs, deal = dealer(random.fork('decks')) } = options;
+  const {
+    names,
+    nodes,
+    allows,
+    overlap,
+    random,
+    timeLimitMs,
+    leastCutMs,
+    deal = dealer(random.fork('decks')),
+  } = options;
   const faults: Draft[] = [];
   const all = { ...rounds, procedures: procedureRounds(options.procedures?.filter(allows) ?? []) };
   const usableMs = Math.max(timeLimitMs / 2, timeLimitMs - tailMs);
@@ -49,7 +59,7 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     if (faults.length === 0) script.wait(leadMs);
     else script.until(recovery, recoveryMs);
     const name = options.nextRound?.() ?? deal(roundDeck, names);
-    all[name]({ script, nodes, overlap, deal, random: random.fork('round', count) });
+    all[name]({ script, nodes, overlap, deal, leastCutMs, random: random.fork('round', count) });
     script.endAll();
     if (script.faults.length === 0) continue;
 

@@ -49,6 +49,8 @@ interface Step {
 /** Once elections have been timed, a cue waits for so many times the slowest of them, but at least for the shorter time. */
 const patienceFactor = 2;
 const leastPatienceMs = 2_000;
+/** A store without a leader acknowledges some write sooner than this, whichever node is away. */
+const leastFailoverMs = 750;
 /** Each wait has its own limit. */
 const foreverMs = 86_400_000;
 const betweenStandIns: Cue = { everyNode: true, withinMs: 2_000 };
@@ -73,6 +75,8 @@ export class Cues {
   /** A store without automatic failover costs only one wait. */
   private hasWaitedInVain = false;
   private electionsSeen = 0;
+  /** Whether all writes stopped without one of the stand-ins. */
+  private hasHiddenLeader = false;
 
   constructor(options: CueOptions) {
     this.options = options;
@@ -181,8 +185,20 @@ export class Cues {
     if (step.cue.settled && !store.hasActiveFault) await this.endOfOutage(({ isWrite }) => isWrite);
     const servedBefore = store.servedCount;
     await this.wait(step);
+    if (step.cue.leastMs && !this.hasHiddenLeader) await this.outlast(step, step.cue.leastMs);
     if (step.cue.everyNode && !store.hasActiveFault && store.servedCount === servedBefore) await this.endOfOutage();
     this.electionsSeen = store.elections;
+  }
+
+  private async outlast({ cue, atMs, ousters }: Step, leastMs: number): Promise<void> {
+    const { schedule, clock, store, signal } = this.options;
+    const lasting = ousters.length > 0 ? ousters : schedule.filter(({ endMs }) => endMs === atMs);
+    const fault = lasting.flatMap(({ id }) => store.activeFault(id) ?? []).at(-1);
+    if (!fault) return;
+    // The ousters have waited for their keys already.
+    if (cue.election && ousters.length === 0) await stalledKeys(this.options, fault, signal);
+    const leftMs = leastMs - (clock.now() - fault.since) / nanosPerMs;
+    if (leftMs > 0) await sleep(clock, leftMs, signal).catch(() => undefined);
   }
 
   private patienceMs({ cue: { election, withinMs }, ousters }: Step): number {
@@ -214,7 +230,10 @@ export class Cues {
       const isFirstInVain = !this.hasWaitedInVain && (ousters.length > 0 ? ouster : store.elections === 0);
       if (!signal.aborted) this.slowestElectionMs = Math.max(this.slowestElectionMs ?? 0, tookMs);
       else if (limit.signal.aborted && isFirstInVain) this.giveUp();
-      if (ouster && !knewLeader) await stalledKeys(this.options, ouster, signal);
+      if (ouster && !knewLeader) {
+        this.hasHiddenLeader ||= tookMs >= leastFailoverMs && store.leaderCount !== 'several';
+        await stalledKeys(this.options, ouster, signal);
+      }
     }
     // Only the election may take longer than the cue says.
     using rest = signalAfter(clock, plannedMs + cue.withinMs);

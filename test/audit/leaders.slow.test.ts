@@ -1,0 +1,138 @@
+/** What an audit plans for a store without exactly one leader, and how long those faults last. In simulated time. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { firstLeaders } from '../../src/audit/first-leaders.ts';
+import { Planner } from '../../src/audit/planner/planner.ts';
+import { sourceNames } from '../../src/audit/planner/shares.ts';
+import { subjectOf } from '../../src/audit/subject.ts';
+import { survey } from '../../src/audit/survey/survey.ts';
+import { Random } from '../../src/base/random.ts';
+import { leaderCounts, stakesInWords, totalStakes } from '../../src/base/stakes.ts';
+import { roleLines } from '../../src/cli/doctor/doctor-survey.ts';
+import { leaderlessRounds } from '../../src/fault/rounds/rounds.ts';
+import { StoreWatch } from '../../src/run/nemesis/store-watch.ts';
+import { surveyStore } from '../../src/survey/survey.ts';
+import { FakeClock } from '../fake-clock.ts';
+import { FakeCluster } from '../fault/fake-cluster.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { runElected } from '../run/nemesis/elected-store.ts';
+
+const subject = await subjectOf('', { seed: '1', system: 'etcd', nodes: 5 });
+const { space } = await survey(subject, { budgetMs: 90_000 });
+const notOne = fc.constantFrom('several', 'none', 'unknown');
+
+function firstEpisode(leaders, seed, omitted = []) {
+  const others = sourceNames.filter(name => name !== 'elections');
+  const planner = new Planner(space, Random.fromSeed(seed), { longestMs: 30_000, omitted: [...others, ...omitted] });
+  planner.elections.noteLeaders(leaders);
+  return planner.next();
+}
+
+const namesOf = ({ rounds }) => rounds.map(({ name }) => name);
+const lasting = ({ schedule }) => schedule.filter(({ endsOn }) => endsOn?.leastMs);
+
+test('without one leader, the first episode has splits, delays and a long absence, and still the opening rounds', () => {
+  const property = fc.property(notOne, fc.nat(), (leaders, seed) => {
+    const episode = firstEpisode(leaders, seed);
+    const opening = namesOf(firstEpisode('one', seed)).slice(0, 5);
+    expect(namesOf(episode)).toEqual(expect.arrayContaining([...leaderlessRounds, ...opening]));
+    const sorts = lasting(episode).map(({ kind, parameters }) => parameters.shape ?? kind);
+    expect(sorts).toEqual(expect.arrayContaining(['isolate', 'random-halves', 'one-way', 'delay']));
+    expect(lasting(firstEpisode('one', seed))).toEqual([]);
+    expect(lasting(firstEpisode(leaders, seed, [...leaderlessRounds, 'long-cuts']))).toEqual([]);
+  });
+  fc.assert(property, { numRuns: 10 });
+});
+
+async function runFirstRounds(store, seed) {
+  const { schedule, rounds } = firstEpisode('unknown', seed);
+  const timeLimitMs = rounds[1 + leaderlessRounds.length].afterMs;
+  const own = schedule.filter(({ endMs }) => endMs <= timeLimitMs);
+  const run = await runElected(store, { nodes: 5, rate: 20, seed: `${seed}` }, { schedule: own, timeLimitMs });
+  const leastOf = ({ id }) => own.find(fault => fault.id === id % 1_000).endsOn?.leastMs ?? 0;
+  return { ...run, faults: run.faults.map(fault => ({ ...fault, leastMs: leastOf(fault) })) };
+}
+
+test('the faults of a store without one leader last their least time', async () => {
+  const stores = fc.constantFrom(
+    { shards: 0, hidesRoles: true, leaders: 'unknown' },
+    { shards: 0, leaders: 'none' },
+    { shards: 3, leaders: 'several' },
+  );
+  const property = fc.asyncProperty(stores, fc.nat(), async ({ leaders, ...store }, seed) => {
+    const { verdict, reasons, faults, facts } = await runFirstRounds(store, seed);
+    expect([verdict, facts.stakes.leaders], reasons.join()).toEqual(['pass', leaders]);
+    expect(faults.filter(({ ms, leastMs }) => ms < leastMs - 1)).toEqual([]);
+    expect(Math.max(...faults.map(({ ms }) => ms))).toBeGreaterThanOrEqual(10_000);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(30, 4), endOnFailure: true });
+});
+
+test('a hidden leader spares its store the long waits', async () => {
+  const property = fc.asyncProperty(fc.integer({ min: 900, max: 2_000 }), fc.nat(), async (electionMs, seed) => {
+    const { verdict, faults } = await runFirstRounds({ hidesRoles: true, electionMs }, seed);
+    const absence = faults.find(({ leastMs }) => leastMs >= 10_000);
+    expect([verdict, absence.ms < 3_000]).toEqual(['pass', true]);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(30, 3), endOnFailure: true });
+});
+
+test('a partition is contested exactly if one side wrote a key that the other was asked for', () => {
+  const request = fc.record({
+    node: fc.constantFrom('a', 'b', 'c'),
+    place: fc.constantFrom('x', 'y', 'z'),
+    isWritten: fc.boolean(),
+  });
+  const property = fc.property(fc.array(request, { maxLength: 6 }), requests => {
+    const store = new StoreWatch({ clock: new FakeClock() });
+    store.faultBegan({ id: 1, targets: ['a'], groups: [['a'], ['b', 'c']] }, false);
+    for (const { node, place, isWritten } of requests) {
+      store.requested({ node, key: place }, [place]);
+      if (isWritten) store.served({ node, key: place, time: Infinity }, [place], true);
+    }
+    store.faultEnds(1);
+    const opposes = (one, other) => one.place === other.place && (one.node === 'a') !== (other.node === 'a');
+    const expected = requests.some(one => one.isWritten && requests.some(other => opposes(one, other)));
+    expect(store.stakes.contested).toBe(Number(expected));
+  });
+  fc.assert(property);
+});
+
+test('a total never says that the leader did not change if some part could not count that', () => {
+  const part = fc.constantFrom(...leaderCounts).map(leaders => ({
+    stakes: { leaders, leaderChanges: 0, partitions: 1, contested: 1 },
+  }));
+  const property = fc.property(fc.array(part, { minLength: 1 }), parts => {
+    const isCounted = parts.every(({ stakes }) => stakes.leaders === 'one');
+    expect(stakesInWords(totalStakes(parts).stakes).startsWith('0 changes')).toBe(isCounted);
+  });
+  fc.assert(property);
+});
+
+test.each([
+  ['one', node => ({ leads: node === 'n2' })],
+  ['several', () => ({ leads: true })],
+  ['none', () => ({ leads: false, error: 'refused' })],
+  ['unknown', () => Promise.reject(new Error('refused'))],
+  ['unknown', undefined],
+])('the survey counts the leaders, and doctor shows each response: %s', async (expected, role) => {
+  using place = new Workplace();
+  const [clock, values] = [new FakeClock(), new Map()];
+  const disposable = { [Symbol.asyncDispose]: async () => undefined };
+  const invoke = async ({ f, key, value }) => ({
+    type: 'ok',
+    value: f === 'read' ? (values.get(key) ?? null) : values.set(key, value) && value,
+  });
+  const { base } = await subjectOf('', { seed: '1', workload: 'rw-kv', nodes: 3 });
+  const connect = async () => ({ ...disposable, invoke });
+  const open = async () => ({ ...disposable, cluster: new FakeCluster(base.plan.nodes), connect, role });
+  const { signal } = new AbortController();
+  const facts = await clock.run(
+    surveyStore(base, { workloads: [base.workload], open, directory: place.out, clock, signal }),
+  );
+  expect(firstLeaders({ base, facts })).toBe(expected);
+  const lines = roleLines(facts).map(([, text]) => text);
+  expect(lines.filter(line => /^n\d /.test(line))).toHaveLength(role ? 3 : 0);
+  expect(lines.filter(line => line.includes('refused'))).toHaveLength(role && /none|unknown/.test(expected) ? 3 : 0);
+});
