@@ -7,6 +7,8 @@
  *
  * How it can mislead: a member list is one node's view, and so is a response. An isolated leader may list a change that is lost
  * later, and a stale node may miss one. So a change is complete only when all remaining members list it.
+ *
+ * In some stores, only the leader prints a list. Its list then counts once it has stood for so long that a successor would have objected.
  */
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
@@ -44,6 +46,16 @@ const everyMs = 500;
 const graceMs = 10_000;
 /** Members that only lag get so long before a change is repeated. */
 const lagMs = 2_000;
+const soleListMs = 10_000;
+
+/** `refuses`: the node runs, but its command failed. */
+interface View {
+  readonly node: NodeName;
+  readonly says: 'agrees' | 'differs' | 'refuses' | 'nothing';
+  readonly objection?: string;
+}
+
+class Refusal extends Error {}
 
 type Step<T> = (context: MemberContext<Settings>, member: NodeAddress) => Promise<T>;
 
@@ -52,9 +64,10 @@ export function memberControl(options: MemberOptions): MemberControl {
   const replacements = new Map<NodeName, number>();
   const drained = new Set<NodeName>();
   const left = new Set<NodeName>(spares);
+  const seen = { hasSeveralLists: false };
   const othersOf = (node: NodeName): Others =>
     others(
-      options,
+      { ...options, seen },
       node,
       [...left].filter(each => each !== node),
     );
@@ -104,8 +117,11 @@ interface Others {
   readonly agree: (goal: { readonly isMember: boolean; readonly change: Step<void> }) => Promise<void>;
 }
 
-function others(options: MemberOptions, about: NodeName, absent: readonly NodeName[]): Others {
-  const { membership, cluster, context, pods } = options;
+/** `seen` lasts as long as the cluster. */
+type OthersOptions = MemberOptions & { readonly seen: { hasSeveralLists: boolean } };
+
+function others(options: OthersOptions, about: NodeName, absent: readonly NodeName[]): Others {
+  const { membership, cluster, context, pods, seen } = options;
   const { answerMs = 2_000 } = membership;
   const { clock, nodes } = context(new AbortController().signal);
   const members = nodes.filter(node => node !== about && !absent.includes(node));
@@ -115,52 +131,71 @@ function others(options: MemberOptions, about: NodeName, absent: readonly NodeNa
       const run: MemberContext<Settings>['run'] = async (command, environment = {}) => {
         signal.throwIfAborted();
         const { code, output } = await cluster.commands.run(node, command, answerMs, { signal, environment });
-        if (code !== 0) throw new Error(`${[command].flat().join(' ')} failed in ${node}: ${output}`);
+        if (code !== 0) throw new Refusal(`${[command].flat().join(' ')} failed in ${node}: ${output}`);
         return output;
       };
       return step({ ...context(signal), node, absent, run }, present(pods.get(about), `${about} is a node`).node);
     });
 
-  async function askInTurn<T>(asked: readonly NodeName[], step: Step<T>): Promise<PromiseSettledResult<T> | undefined> {
-    let last: PromiseSettledResult<T> | undefined;
-    for (const node of asked) {
-      [last] = await Promise.allSettled([askOne(node, step)]);
-      if (last.status === 'fulfilled') break;
-    }
-    return last;
-  }
-
-  /** Null if the node agrees, or has no say because its damaged files keep it down. */
-  async function objectionOf(node: NodeName, isMember: boolean): Promise<string | null> {
+  async function viewOf(node: NodeName, isMember: boolean): Promise<View> {
     try {
-      if ((await askOne(node, (of, member) => membership.has(of, member))) === isMember) return null;
-      return `${node} ${isMember ? 'does not list' : 'still lists'} ${about} as a member`;
+      if ((await askOne(node, (of, member) => membership.has(of, member))) === isMember)
+        return { node, says: 'agrees' };
+      return {
+        node,
+        says: 'differs',
+        objection: `${node} ${isMember ? 'does not list' : 'still lists'} ${about} as a member`,
+      };
     } catch (error) {
-      if (isStoppedByDamage(await cluster.processes.inspect(node))) return null;
-      return `${node} did not list the members: ${(error as Error).message}`;
+      const state = await cluster.processes.inspect(node);
+      // Its damaged files keep it down, so it has no say.
+      if (isStoppedByDamage(state)) return { node, says: 'nothing' };
+      const says = error instanceof Refusal && state.status === 'running' ? 'refuses' : 'nothing';
+      return { node, says, objection: `${node} did not list the members: ${(error as Error).message}` };
     }
   }
   return {
     absent,
     async ask(step, withinMs = limits.withinMs) {
-      const askAll = () => askInTurn(members, step);
+      const askAll = () => askInTurn(members, node => askOne(node, step));
       const answer = await repeatUntil({ ...limits, withinMs }, askAll, last => last?.status === 'fulfilled');
       if (answer?.status === 'fulfilled') return answer.value;
       throw answer?.reason ?? new Error(`no other node can be queried about ${about}`);
     },
     async agree({ isMember, change }) {
       let changedAt = clock.now();
+      let doubtedAt = changedAt;
       const poll = async (): Promise<string | undefined> => {
-        const objections = await Promise.all(members.map(node => objectionOf(node, isMember)));
-        const objecting = members.filter((_, index) => objections[index] !== null);
+        const views = await Promise.all(members.map(node => viewOf(node, isMember)));
+        seen.hasSeveralLists ||= views.filter(({ says }) => says === 'agrees' || says === 'differs').length > 1;
+        if (seen.hasSeveralLists || !isSoleList(views)) doubtedAt = clock.now();
+        if (clock.now() - doubtedAt >= soleListMs * nanosPerMs) return undefined;
+        const objecting = views.filter(({ objection }) => objection !== undefined);
         if (clock.now() - changedAt >= lagMs * nanosPerMs) {
-          await askInTurn(objecting, change);
+          await askInTurn(objecting, ({ node }) => askOne(node, change));
           changedAt = clock.now();
         }
-        return objections.find(each => each !== null);
+        return objecting[0]?.objection;
       };
       const objection = await repeatUntil({ ...limits, firstMs: 50 }, poll, each => each === undefined);
       if (objection !== undefined) throw new Error(objection);
     },
   };
+}
+
+async function askInTurn<A, T>(
+  asked: readonly A[],
+  ask: (one: A) => Promise<T>,
+): Promise<PromiseSettledResult<T> | undefined> {
+  let last: PromiseSettledResult<T> | undefined;
+  for (const one of asked) {
+    [last] = await Promise.allSettled([ask(one)]);
+    if (last.status === 'fulfilled') break;
+  }
+  return last;
+}
+
+function isSoleList(views: readonly View[]): boolean {
+  const lists = views.filter(({ says }) => says !== 'refuses');
+  return lists.length === 1 && lists[0]?.says === 'agrees';
 }

@@ -14,7 +14,9 @@ const membership: Omit<Membership<unknown>, 'has'> = {
   replicate: async ({ run }, { name }) => void (await run(`replicate ${name}`)),
 };
 
-function controlled({ refusing = [], listing = [] }: Partial<Record<'refusing' | 'listing', readonly string[]>> = {}) {
+type Nodes = Partial<Record<'refusing' | 'listing' | 'unlisting' | 'dead', readonly string[]>>;
+
+function controlled({ refusing = [], listing = [], unlisting = [], dead = [] }: Nodes = {}) {
   const log: string[] = [];
   const clock = new FakeClock();
   const names = ['n1', 'n2', 'n3'];
@@ -22,17 +24,18 @@ function controlled({ refusing = [], listing = [] }: Partial<Record<'refusing' |
   const common = { settings: {}, workload: 'g-set' };
   const endpoint = (host: string, port: number) => ({ host, port, proxied: false });
   const members = memberControl({
-    membership: { ...membership, has: async ({ node }) => listing.includes(node) },
+    membership: { ...membership, has: async ({ node, run }) => (await run('list')) === '' && listing.includes(node) },
     cluster: {
       readyDeadlineMs: 3_000,
       processes: {
         terminate: async node => void log.push(`terminate ${node}`),
-        inspect: async () => ({ status: 'running', pid: 1 }),
+        inspect: async node => (dead.includes(node) ? { status: 'dead', pid: null } : { status: 'running', pid: 1 }),
       },
       files: { write: async (node, files) => void log.push(`${node} is named ${files['/name']}`) },
       commands: {
         async run(node, command) {
-          if (refusing.includes(node)) return { code: 1, output: 'no leader' };
+          if ((command === 'list' ? unlisting : refusing).includes(node)) return { code: 1, output: 'no leader' };
+          if (command === 'list') return { code: 0, output: '' };
           log.push(`${node}: ${String(command)}`);
           return { code: 0, output: '' };
         },
@@ -61,6 +64,25 @@ test('a removal is repeated through a member that still lists the node, and reje
   const { members, log, clock } = controlled({ listing: ['n3'] });
   await expect(clock.run(members.remove('n2'))).rejects.toThrow('n3 still lists n2');
   expect(new Set(log)).toEqual(new Set(['n1: drain n2', 'terminate n2', 'n1: remove n2', 'n3: remove n2']));
+});
+
+test('a store in which only the leader prints a list can remove members', async () => {
+  const { members, log, clock } = controlled({ refusing: ['n1'], unlisting: ['n1'] });
+  await clock.run(members.remove('n2'));
+  expect(log).toContain('n3: remove n2');
+});
+
+test('one list is not enough while another member is dead', async () => {
+  const { members, clock } = controlled({ unlisting: ['n1'], dead: ['n1'] });
+  await expect(clock.run(members.remove('n2'))).rejects.toThrow('n1 did not list');
+});
+
+test('one list is not enough in a store that has printed several', async () => {
+  const unlisting: string[] = [];
+  const { members, clock } = controlled({ unlisting });
+  await members.remove('n2');
+  unlisting.push('n1');
+  await expect(clock.run(members.remove('n2'))).rejects.toThrow('n1 did not list');
 });
 
 test('each new member can have a name that none had before', async () => {
