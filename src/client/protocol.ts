@@ -115,8 +115,8 @@ export interface Task<S> {
 }
 
 export interface TaskContext<S> extends NodeContext<S> {
-  /** Another node of the group, if there is one, for the task `transfer-leadership`. */
-  readonly successor: NodeName;
+  /** Another node of the group, for the task `transfer-leadership`. @default this node */
+  readonly successor?: NodeName;
   readonly random: Random;
 }
 

@@ -37,8 +37,8 @@ export function commandMaintenance({ tasks, transfer, shards, ...others }: Descr
 function commandTask({ command, ...proof }: DescribedTask): DeclaredTask<unknown> {
   return {
     ...proof,
-    async run({ exec, successor, addressOf }) {
-      await exec(command, { ORDEAL_MEMBER: successor, ORDEAL_MEMBER_ADDRESS: addressOf(successor) });
+    async run({ exec, node, successor = node, addressOf }) {
+      await exec(command, { ORDEAL_MEMBER: successor, ORDEAL_MEMBER_ADDRESS: addressOf?.(successor) ?? successor });
       return 'exit code 0';
     },
   };

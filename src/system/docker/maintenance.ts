@@ -35,7 +35,7 @@ export interface Maintenance<S> {
   readonly shards?: (context: ShardContext) => ShardControl;
 }
 
-export interface ShardContext extends Pick<MaintenanceContext<unknown>, 'nodeAt' | 'addressOf' | 'clock'> {
+export interface ShardContext extends Required<Pick<MaintenanceContext<unknown>, 'nodeAt' | 'addressOf' | 'clock'>> {
   /** The nodes of the group, without spares that have not joined. */
   readonly members: () => readonly NodeName[];
   /** Resolves with the command's output. Rejects if it fails. */
@@ -53,8 +53,8 @@ export interface DeclaredTask<S> extends Pick<Task<S>, 'isOptIn'> {
 export interface MaintenanceContext<S> extends TaskContext<S> {
   /** Runs a command in the node. Rejects if it fails. */
   readonly exec: (command: Command, environment?: Environment) => Promise<void>;
-  /** At which the other nodes reach this one. */
-  readonly addressOf: (node: NodeName) => string;
+  /** At which the other nodes reach this one. @default its name */
+  readonly addressOf?: (node: NodeName) => string;
 }
 
 export interface MaintenanceOptions {

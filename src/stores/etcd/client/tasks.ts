@@ -32,10 +32,11 @@ export function etcdTasks(ask: Ask): Tasks<unknown> {
     [transferTask]: {
       isOptIn: true,
       async run(context) {
-        const { header } = await status({ ...context, node: context.successor });
+        const { successor = context.node } = context;
+        const { header } = await status({ ...context, node: successor });
         const targetID = (header as JsonObject)['member_id'];
         await ask(context, 'maintenance/transfer-leadership', { targetID }, answerMs);
-        return `${context.successor} took over`;
+        return `${successor} took over`;
       },
     },
   };
