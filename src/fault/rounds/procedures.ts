@@ -30,7 +30,8 @@ const newcomerMs = 6_000;
 
 /** Returns the round for one schedule. A procedure that cannot be repeated opens some schedules. */
 export function procedureRounds(all: readonly ProcedureStep[]): (context: RoundContext) => void {
-  const kinds = [...groupBy(all, ({ kind }) => kind).values()];
+  // Those that also run alongside others share one turn.
+  const kinds = [...groupBy(all, ({ kind, procedure }) => (isCompanion(procedure) ? '' : kind)).values()];
   const once = kinds.flatMap(([first]) => (first?.procedure.isOnce ? first : []));
   let repeatable = kinds.filter(([first]) => !first?.procedure.isOnce);
   let isFirst = true;
@@ -52,14 +53,14 @@ export function procedureRounds(all: readonly ProcedureStep[]): (context: RoundC
       nodes: opening ? nodes.slice(0, -1) : nodes,
     };
     const step = own.deal('variant', variants);
-    const companions = all.filter(other => other.kind !== kind && isCompanion(other.procedure));
+    const companions = all.filter(other => other.kind !== step.kind && isCompanion(other.procedure));
     interrupted(step, own.deal('companion', [null, null, ...companions]), own);
     aftermath(own);
   };
 }
 
 function isCompanion(procedure: Procedure): boolean {
-  return !isStructural(procedure) && procedure.works === 'throughout';
+  return !isStructural(procedure) && procedure.works === 'throughout' && !procedure.isOnce;
 }
 
 function interrupted(step: ProcedureStep, companion: ProcedureStep | null, context: RoundContext): void {
