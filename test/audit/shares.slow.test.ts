@@ -48,7 +48,8 @@ test('each source gets its share of the measured time, however wrong its estimat
   fc.assert(
     fc.property(fc.nat(), factors, (seed, factor) => {
       const costOf = ({ source, timeLimitMs }) => factor[names.indexOf(source)] * (timeLimitMs + 5_000);
-      const turns = turnsWithin(etcd, { seed, costOf, budgetMs: 3_600_000, omitted: ['crash-states'] });
+      // One episode may take five minutes, which must stay within the tolerance.
+      const turns = turnsWithin(etcd, { seed, costOf, budgetMs: 7_200_000, omitted: ['crash-states'] });
       const [total, shares] = [sum(turns.map(({ ms }) => ms)), sum(names.map(name => shareOf(name, etcd)))];
       for (const name of names)
         expect(Math.abs(timeOf(turns, name) / total - shareOf(name, etcd) / shares)).toBeLessThan(0.04);
