@@ -12,7 +12,7 @@ import { withPlan } from '../config/plan/plan-run.ts';
 import { electingWithin } from '../fault/cue.ts';
 import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
 import type { HistoryEvent } from '../history/event.ts';
-import { hasWrongResponse, isCrashState, isTrial } from '../journal/execution.ts';
+import { isCrashState, isTrial } from '../journal/execution.ts';
 import { factsOf } from '../journal/journal.ts';
 import { type EntryOf, entriesOfType } from '../journal/schema.ts';
 import type { Plan } from '../run/plan.ts';
@@ -306,8 +306,7 @@ export class Audit implements EpisodeSource {
     this.functions.resume(reached?.packages ?? []);
     const leads: Lead[] = [];
     for (const execution of done) this.failoverTimes.push(execution);
-    for (const execution of earlier.filter(each => !isTrial(each) && each.role !== 'skipped')) {
-      if (execution.isDropped && !hasWrongResponse(execution)) continue;
+    for (const execution of earlier.filter(each => !isTrial(each) && each.role !== 'skipped' && !each.isDropped)) {
       const found = feedback.take(execution);
       if (!found || journal.entries.some(each => each.type === 'shrunk' && each.path === execution.path)) continue;
       const setup = setupIn(join(execution.directory ?? '', 'plan.json'), subject);

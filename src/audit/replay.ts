@@ -18,7 +18,7 @@ import { mayCheckLess, onTodaysStore } from '../run/replay-plan.ts';
 import { owedPlan, replayInTurns, type SavedPlan, type TurnOptions } from '../orchestrator/bugs/replay.ts';
 import { planFor, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
-import { tuned, tuningIn, withoutTuningInName } from './tuning.ts';
+import { tuningIn, varied, withoutTuningInName } from './tuning.ts';
 
 interface ReplayOptions extends TurnOptions {
   readonly journal: Journal;
@@ -75,7 +75,7 @@ export async function planReplay(
   if (!setup) return null;
   const { nodes, tuning } = setup;
   try {
-    const over = { ...tuned(subject, tuning), ...(nodes !== subject.base.plan.nodes.length && { nodes }) };
+    const over = varied(subject, nodes, tuning);
     const { plan: today, leastNodes = 1 } = await planFor(subject, workload, over);
     if (nodes < leastNodes) return null;
     // Up to format 4, a setup had only some fields of its plan, and never the workload.

@@ -25,7 +25,7 @@ import { isShared } from '../system/shared/access.ts';
 import { withoutDataAndLoad } from './data-and-load.ts';
 import { fitted } from './planner/shapes.ts';
 import type { Episode, Load } from './planner/space.ts';
-import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
+import { checkTuning, varied, withoutTuningInName } from './tuning.ts';
 
 export interface Subject {
   readonly name: string;
@@ -164,11 +164,7 @@ export async function planEpisode(
 async function planWorkload(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {
   const { request, base } = subject;
   const { workload, nodes, schedule, timeLimitMs } = episode;
-  const planned = await planFor(subject, workload.name, {
-    ...tuned(subject, episode.tuning),
-    ...(nodes !== base.plan.nodes.length && { nodes }),
-    ...over,
-  });
+  const planned = await planFor(subject, workload.name, { ...varied(subject, nodes, episode.tuning), ...over });
   const { system, rate, concurrency } = planned.plan;
   const load = loads[episode.load];
   const plan = {

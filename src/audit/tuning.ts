@@ -3,6 +3,7 @@
  */
 import { planRun } from '../config/plan/plan-run.ts';
 import type { RunRequest } from '../config/request.ts';
+import { toleranceOf } from '../fault/tolerance.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { PodSpec } from '../runtime/docker/spec.ts';
 import type { Tuning } from '../base/claims.ts';
@@ -13,7 +14,7 @@ interface Tunable {
   readonly tuning: Tuning;
 }
 
-export function tuned({ request, base }: Tunable, values: Readonly<Record<string, string>>): RunRequest {
+function tuned({ request, base }: Tunable, values: Readonly<Record<string, string>>): RunRequest {
   const [{ described }, { system }] = [request, base.plan];
   const entries = Object.entries(values);
   const settings = entries.filter(([name]) => !described || ('settings' in system && name in (system.settings ?? {})));
@@ -31,6 +32,17 @@ export function tuned({ request, base }: Tunable, values: Readonly<Record<string
           pods: Object.fromEntries(Object.entries(before.pods).map(([node, pod]) => [node, withVariables(pod)])),
         };
   return { ...over, described: { ...described, choice: { ...choice, described: { ...choice.described, pods } } } };
+}
+
+/** More nodes need not mean more copies, so a custom store tolerates only as much as its described cluster. */
+export function varied(subject: Tunable, nodes: number, values: Readonly<Record<string, string>> = {}): RunRequest {
+  const { plan } = subject.base;
+  const over = tuned(subject, values);
+  const { described = subject.request.described } = over;
+  if (nodes === plan.nodes.length) return over;
+  if (!described || plan.groups || nodes < plan.nodes.length) return { ...over, nodes };
+  const system = { ...described.choice.described, tolerates: toleranceOf(plan.nodes, plan) };
+  return { ...over, nodes, described: { ...described, choice: { ...described.choice, described: system } } };
 }
 
 /** The values with which a plan was tuned. */

@@ -154,7 +154,7 @@ export interface Execution extends z.infer<typeof executionSchema> {
   readonly isBeforeResume?: boolean;
   /** Set if its audit only guessed that its workload applies. */
   readonly guess?: Guess | undefined;
-  /** Whether its audit has dropped a variant that it ran on. */
+  /** Whether a variant that its audit has dropped excuses it. */
   readonly isDropped?: boolean;
 }
 

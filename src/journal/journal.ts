@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import type { Obligation } from './obligations/obligation.ts';
 import { type EntryOf, entriesOfType, type Journal } from './schema.ts';
 import type { Guess } from './survey-schema.ts';
-import { hasVariants, variantsInWords } from './variants.ts';
+import { isExcused } from './variant-evidence.ts';
+import { variantsInWords } from './variants.ts';
 
 export interface PlacedExecution extends EntryOf<'run'> {
   readonly directory: string | null;
@@ -32,8 +33,7 @@ export function factsOf(journal: Journal): Facts {
   const guessOf = ({ result }: EntryOf<'run'>): Guess | undefined =>
     audits.get(result.name)?.guessed?.find(({ workload }) => workload === result.workload);
   const dropped = entriesOfType(journal, 'dropped');
-  const isDropped = ({ result, variants = [] }: EntryOf<'run'>): boolean =>
-    dropped.some(each => each.name === result.name && hasVariants(variants, each.variants));
+  const runs = entriesOfType(journal, 'run');
   return {
     shard: header.shard,
     obligations: entriesOfType(journal, 'obligations').flatMap(({ obligations }) => obligations),
@@ -45,7 +45,7 @@ export function factsOf(journal: Journal): Facts {
               directory: entry.isRemoved ? null : entry.path && join(out, entry.path),
               isBeforeResume: at < resumedAt,
               guess: guessOf(entry),
-              isDropped: isDropped(entry),
+              isDropped: dropped.some(each => isExcused(entry, each, runs)),
             },
           ]
         : [],

@@ -10,6 +10,7 @@ import { wallTime, yieldToEventLoop } from '../../src/base/time.ts';
 import { openJournal } from '../../src/cli/run/open-journal.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import { capabilitiesFor } from '../../src/fault/kinds/catalogue.ts';
+import { toleranceOf } from '../../src/fault/tolerance.ts';
 import { entriesOfType } from '../../src/journal/schema.ts';
 import { onlyShard } from '../../src/orchestrator/episodes/draw.ts';
 import { findingInWords } from '../../src/report/audit/words.ts';
@@ -167,6 +168,58 @@ forEachChange('a crash or hang that needs a fault remains a finding', async ({ i
   const result = await audit(each => isOn(each) && each.plan.schedule.length > 0 && fail(each.plan), options);
   fc.pre(result.ran.some(each => isOn(each) && each.plan.schedule.length > 0));
   expect(result).toMatchObject({ exit: 1, notes: [], findings: [{ variants: expect.arrayContaining([variant]) }] });
+});
+
+const accusations = ['dies at once', 'dies later', 'hangs'];
+const otherEnds = {
+  ...failures,
+  works: () => null,
+  'harness error': () => ({ problems: [{ kind: 'harness', code: 'INTERNAL', exit: 70, messages: ['timed out'] }] }),
+  unknown: () => ({ problems: [{ kind: 'undecided', code: 'unexplained', messages: ['no result'] }] }),
+};
+
+test.each(Object.keys(otherEnds))('a crash or hang that happens once remains a finding: %s follows', async later => {
+  const once = fc.constantFrom(...accusations.filter(each => each.split(' ')[0] !== later.split(' ')[0]));
+  const property = fc.asyncProperty(anyChange, once, fc.nat(), async ({ isOn, fault }, failure, seed) => {
+    using place = new Workplace();
+    let runs = 0;
+    const store = planned => isOn(planned) && otherEnds[runs++ === 0 ? failure : later](planned.plan);
+    const { exit, findings } = await audit(store, { out: place.out, seed: String(seed), fault });
+    fc.pre(runs > 0);
+    const signature = failure === 'hangs' ? 'writes-unavailable:lin-kv' : 'node-died:lin-kv';
+    expect([exit, findings.map(each => each.signature)]).toEqual([1, expect.arrayContaining([signature])]);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(25, 2), endOnFailure: true, seed: later.length });
+});
+
+test.each(Object.keys(failures))('variants that fail only together are dropped only together: %s', async failure => {
+  const [nodes, tuning, overlay] = changes;
+  const anyPair = fc.constantFrom([nodes, overlay], [tuning, overlay], [tuning, nodes]);
+  const property = fc.asyncProperty(anyPair, fc.nat(), async (pair, seed) => {
+    using place = new Workplace();
+    const isOn = planned => pair.every(change => change.isOn(planned));
+    const store = planned => isOn(planned) && failures[failure](planned.plan);
+    const result = await audit(store, { out: place.out, seed: String(seed), fault: 'delay' });
+    fc.pre(result.ran.some(isOn));
+    const variants = pair.map(({ variant }) => variant);
+    expect(result).toMatchObject({ exit: 0, findings: [], dropped: [{ variants, kinds: [] }] });
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(25, 2), endOnFailure: true, seed: failure.length });
+});
+
+test('a custom store that is grown keeps its tolerance, and its findings shrink to the described size', async () => {
+  using place = new Workplace();
+  let hasGrown = false;
+  const store = planned =>
+    (hasGrown ||= changes[0].isOn(planned)) && { problems: [violation('phantom', planned.plan)] };
+  const { ran } = await audit(store, { out: place.out, seed: '1' });
+  expect(new Set(ran.map(({ plan }) => toleranceOf(plan.nodes, plan)))).toEqual(new Set([1]));
+  expect(ran.filter(({ role }) => role === 'shrink').at(-1).plan.nodes).toHaveLength(3);
+  const replay = await planReplay(subject, {
+    workload: 'lin-kv',
+    setup: { nodes: 5, tuning: { LOG: 'short' }, plan: {} },
+  });
+  expect([replay.plan.tolerates, changes[1].isOn(replay)]).toEqual([1, true]);
 });
 
 test('a failure that the described cluster shares is not excused', async () => {

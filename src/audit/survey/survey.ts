@@ -24,6 +24,7 @@ import { isShared } from '../../system/shared/access.ts';
 import { configuredNemeses, planSchedule, roundsOf } from '../fault-selection.ts';
 import type { Move, Space } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
+import { varied } from '../tuning.ts';
 import { type Asked, type Available, bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
 import {
   catalogueMoves,
@@ -117,7 +118,7 @@ async function clustersOf(subject: Subject, usual: PlannedRun, budgetMs = Infini
     ? []
     : [3, 1, 5].filter(count => count !== usualNodes.length && count >= least && count <= most);
   const others = await Promise.all(
-    counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)),
+    counts.map(nodes => planFor(subject, usual.plan.workload, varied(subject, nodes)).catch(noneIfRefused)),
   );
   return [usual, ...others.flat().filter(planned => rejectionOf(() => bestCapabilities(planned)) === null)];
 }

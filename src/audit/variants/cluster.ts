@@ -31,6 +31,12 @@ export function variantsOf({ base }: Subject, cluster: Cluster): readonly Varian
   return variants;
 }
 
+/** Each one alone, then each pair, with the likely causes first. The whole is not among them. */
+export function partsOf(variants: readonly Variant[]): readonly (readonly Variant[])[] {
+  const pairs = variants.flatMap((later, at) => variants.slice(0, at).map(earlier => [earlier, later]));
+  return [...pairs, ...variants.map(one => [one])].filter(part => part.length < variants.length).toReversed();
+}
+
 /** The load of `setup` on a cluster with only these variants. The quorum proof injects faults too, so it is off. */
 export async function planControl(
   subject: Subject,

@@ -1,17 +1,15 @@
 /**
  * The user's description is the control: whatever an audit changes in a cluster must work without faults before the store is blamed for
- * a crash, a hang or a failed start on it. A variant that does not, while the described cluster does, is dropped.
+ * a crash, a hang or a failed start on it. A variant is dropped if a control repeats the symptom on it, and the described cluster works.
  *
  * Any episode that works proves its variants, so controls run only after a failure. They never excuse a wrong response.
- *
- * How it can mislead: a store that fails at random without faults can lose a variant by chance. The result names it as untested.
  */
 import { join } from 'node:path';
-import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ReplaySetup } from '../../journal/audit-schema.ts';
 import { type Execution, hasWrongResponse } from '../../journal/execution.ts';
+import { factsOf } from '../../journal/journal.ts';
 import { entriesOfType } from '../../journal/schema.ts';
-import { episodesIn, hasWorkingRun, isProven, ownFailure, type Runs } from '../../journal/variant-evidence.ts';
+import { episodesIn, isProven, ownFailure, type Runs, symptomKind, worked } from '../../journal/variant-evidence.ts';
 import { type Dropped, droppedInWords, hasVariants, type Variant } from '../../journal/variants.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
@@ -24,7 +22,7 @@ import type { Episode, Move } from '../planner/space.ts';
 import { setupIn } from '../replay.ts';
 import type { Subject } from '../subject.ts';
 import type { Survey } from '../survey/survey.ts';
-import { planControl, variantsOf } from './cluster.ts';
+import { partsOf, planControl, variantsOf } from './cluster.ts';
 
 interface Options {
   readonly pool: Pick<Pool, 'run'>;
@@ -43,8 +41,6 @@ export class Variants {
   private readonly survey: Survey;
   private readonly options: Options;
   private readonly dropped: Dropped[];
-  /** Saves a search of the journal before every run. */
-  private readonly proven = new Set<string>();
 
   constructor(subject: Subject, survey: Survey, options: Options) {
     this.subject = subject;
@@ -66,14 +62,13 @@ export class Variants {
   ): Promise<CaseOutcome | null> {
     const varied = this.varied(each);
     // Shrinking would take null for the end of its time.
-    const isExcused = (): boolean => each.purpose?.role !== 'shrink' && this.hasDropped(varied.purpose?.variants ?? []);
-    const outcome = isExcused() ? null : await this.options.pool.run(varied, noNewRuns);
+    const isDropped = (): boolean => each.purpose?.role !== 'shrink' && this.hasDropped(varied.purpose?.variants ?? []);
+    const outcome = isDropped() ? null : await this.options.pool.run(varied, noNewRuns);
     if (outcome === null) return null;
-    const episode = this.runsOf(outcome);
     // Other outcomes wait too, since reporting one would also report this failure.
-    this.examined = this.examined.then(() => this.examine(episode));
+    this.examined = this.examined.then(() => this.examine(this.runsOf(outcome)));
     await this.examined;
-    if (!isExcused() || episode.some(hasWrongResponse)) return outcome;
+    if (!isDropped() || !this.runsOf(outcome).every(run => run.isDropped)) return outcome;
     onExcused(outcome);
     return null;
   }
@@ -97,7 +92,8 @@ export class Variants {
     const { nodes, schedule: faults, network } = each.planned.plan;
     const cluster = { ...each.planned, nodes: nodes.length, faults, hasOverlay: network === 'overlay' };
     const variants = variantsOf(this.subject, cluster);
-    const mayNotStart = variants.some(variant => !this.isProven([variant]));
+    const { runs } = this;
+    const mayNotStart = variants.some(variant => !isProven([variant], runs));
     return { ...each, purpose: { role: 'episode', ...each.purpose, variants }, mayNotStart };
   }
 
@@ -105,33 +101,27 @@ export class Variants {
     // Nothing excuses that, so controls would only delay its report.
     if (episode.some(run => isFailure(run.result.verdict) && hasWrongResponse(run))) return;
     const failure = ownFailure(episode, this.runs);
-    if (!failure?.path || !failure.variants?.length || this.hasDropped(failure.variants)) return;
-    const { variants, role, result, end, writes, phases } = failure;
+    if (!failure?.path || !failure.variants?.length || failure.isDropped) return;
+    const { variants, role, result, begun, phases } = failure;
     // A smaller plan counts only if it finds something.
-    if ((role === 'shrink' && !isFailure(result.verdict)) || this.isProven(variants)) return;
+    if ((role === 'shrink' && !isFailure(result.verdict)) || isProven(variants, this.runs)) return;
     const saved = setupIn(runDirectory(join(this.options.journal.out, failure.path)).plan, this.subject);
     if (!saved) return;
-    const hadQuorumProof = end === 'complete' && writes > 0 && (saved.plan['quorum'] ?? 'off') !== 'off';
-    const hadFaults = hadQuorumProof || episode.some(({ begun }) => begun.length > 0);
-    const suspects = variants.filter(variant => !this.isProven([variant]));
-    // Most episodes combine their settings anew, and not every crash under faults is worth a control.
-    if (hadFaults && suspects.length === 0) return;
-
-    const loadMs = Math.min(phases?.loadMs ?? 0, hadFaults ? controlMs.mostAfterFaults : Infinity);
+    const loadMs = Math.min(phases?.loadMs ?? 0, begun.length > 0 ? controlMs.mostAfterFaults : Infinity);
     const timeLimitMs = Math.round(loadMs + controlMs.more * this.subject.slower);
     const setup = { ...saved, plan: { ...saved.plan, timeLimitMs } };
-    const calm = hadFaults ? await this.control(variants, setup) : episode;
-    if (!ownFailure(calm, this.runs) || !hasWorkingRun(await this.control([], setup))) return;
-    const unshared = ownFailure(calm, this.runs);
+    const repeatIn = (control: Runs): Execution | undefined => ownFailure(control, this.runs, symptomKind(failure));
+
+    // A failed start accuses nobody, and repeating it would cost another deadline. So it can drop a variant by chance.
+    const whole = symptomKind(failure) === 'not-started' ? episode : await this.control(variants, setup);
+    if (!repeatIn(whole) || this.hasDropped(variants) || !worked(await this.control([], setup))) return;
+    const unshared = repeatIn(whole);
     if (!unshared) return;
-    // The last suspect needs no control, which would only wait for the same deadline.
-    for (const suspect of suspects.slice(0, -1)) {
-      const control = await this.control([suspect], setup);
-      const alone = ownFailure(control, this.runs);
-      if (alone) return this.drop([suspect], alone);
-      if (!hasWorkingRun(control)) return;
+    for (const part of partsOf(variants)) {
+      const repeat = !isProven(part, this.runs) && repeatIn(await this.control(part, setup));
+      if (repeat) return this.drop(part, repeat);
     }
-    this.drop(suspects.length > 0 ? suspects.slice(-1) : variants, unshared);
+    if (!this.options.signal.aborted) this.drop(variants, unshared);
   }
 
   /** It is a check, so it runs even after the budget. */
@@ -179,14 +169,8 @@ export class Variants {
     return this.dropped.some(each => hasVariants(variants, each.variants));
   }
 
-  private isProven(variants: readonly Variant[]): boolean {
-    const key = canonicalJson(variants);
-    if (!this.proven.has(key) && isProven(variants, this.runs)) this.proven.add(key);
-    return this.proven.has(key);
-  }
-
   private get runs(): Runs {
-    return entriesOfType(this.options.journal, 'run').filter(({ result }) => result.name === this.subject.name);
+    return factsOf(this.options.journal).executions.filter(({ result }) => result.name === this.subject.name);
   }
 
   private runsOf(outcome: CaseOutcome): Runs {

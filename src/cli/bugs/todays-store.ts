@@ -1,7 +1,7 @@
 /** Puts saved plans on the stores of today's configuration: the plans of bug files, and regression plans. */
 import { OrdealError } from '../../base/errors.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { tuned, tuningIn, withoutTuningInName } from '../../audit/tuning.ts';
+import { tuningIn, varied, withoutTuningInName } from '../../audit/tuning.ts';
 import { storeKey } from '../../config/bugs/known-bugs.ts';
 import { acceptsLevel } from '../../config/plan/mix.ts';
 import { planRun, workloadOf } from '../../config/plan/plan-run.ts';
@@ -51,13 +51,14 @@ export async function replayOn({ request, base }: Store, saved: BugPlan): Promis
   const { consistency, topology: _topology, thresholds: _thresholds, ...common } = request;
   // What the user has set today wins.
   const tuning = Object.fromEntries(Object.entries(saved.tuning ?? {}).filter(([key]) => !request.settings?.[key]));
+  const auditedNodes = saved.nemesis.includes(auditNemesis) ? saved.nodes : base.plan.nodes.length;
   const planned = await onTodaysStore(saved, workload => {
     const hasLevel =
       consistency !== undefined && acceptsLevel(workloadByName(workload, base.ownWorkloads), consistency);
     const isChosen = workload === base.plan.workload && request.workload !== undefined;
     return planRun({
       ...common,
-      ...tuned({ request, base, tuning: {} }, tuning),
+      ...varied({ request, base, tuning: {} }, auditedNodes, tuning),
       ...(!isChosen && { workload }),
       ...(consistency !== undefined && (isChosen || hasLevel) && { consistency }),
       ...(saved.nodes !== base.plan.nodes.length && { nodes: saved.nodes }),

@@ -166,7 +166,8 @@ function fewerNodes({ plan, faults, leastNodes = 1 }: PlannedRun): readonly Plan
   const isFixed =
     plan.attach !== undefined ||
     plan.groups !== undefined ||
-    plan.tolerates !== undefined ||
+    // With `leastNodes`, it is the tolerance of that many nodes.
+    (plan.tolerates !== undefined && leastNodes === 1) ||
     ('described' in plan.system && describedNodes(plan.system.described) !== null);
   const fits = (fault: ScheduledFault, count: number): boolean =>
     faultKind(fault.kind, faults).impossible(fault, count) === null &&
