@@ -7,11 +7,13 @@ import { planFor, subjectOf } from '../../src/audit/subject.ts';
 import { survey } from '../../src/audit/survey/survey.ts';
 import { OrdealError } from '../../src/base/errors.ts';
 import { wallTime, yieldToEventLoop } from '../../src/base/time.ts';
+import { replayOn } from '../../src/cli/bugs/todays-store.ts';
 import { openJournal } from '../../src/cli/run/open-journal.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import { capabilitiesFor } from '../../src/fault/kinds/catalogue.ts';
 import { toleranceOf } from '../../src/fault/tolerance.ts';
 import { entriesOfType } from '../../src/journal/schema.ts';
+import { bugPlanOf } from '../../src/orchestrator/bugs/file-bug.ts';
 import { onlyShard } from '../../src/orchestrator/episodes/draw.ts';
 import { findingInWords } from '../../src/report/audit/words.ts';
 import { journalResult } from '../../src/report/call/from-journal.ts';
@@ -220,6 +222,10 @@ test('a custom store that is grown keeps its tolerance, and its findings shrink 
     setup: { nodes: 5, tuning: { LOG: 'short' }, plan: {} },
   });
   expect([replay.plan.tolerates, changes[1].isOn(replay)]).toEqual([1, true]);
+  const asBug = nemesis => replayOn(subject, { ...bugPlanOf(replay.plan, replay.tuning), nemesis });
+  const [audited, chosen] = [await asBug(replay.plan.nemesis), await asBug(['none'])];
+  expect([audited, chosen].map(({ plan }) => toleranceOf(plan.nodes, plan))).toEqual([1, 2]);
+  expect([audited, chosen].map(changes[1].isOn)).toEqual([true, true]);
 });
 
 test('a failure that the described cluster shares is not excused', async () => {
@@ -257,8 +263,8 @@ test('neither shrinking nor a replay gives a custom store fewer nodes than descr
   });
   expect(entriesOfType(journal, 'shrunk')).not.toEqual([]);
   expect(Math.min(...ran.map(({ plan }) => plan.nodes.length))).toBe(3);
-  const replayOn = nodes => planReplay(subject, { workload: 'lin-kv', setup: { nodes, tuning: {}, plan: {} } });
-  expect([await replayOn(1), (await replayOn(3)).plan.nodes]).toEqual([
+  const replayWith = nodes => planReplay(subject, { workload: 'lin-kv', setup: { nodes, tuning: {}, plan: {} } });
+  expect([await replayWith(1), (await replayWith(3)).plan.nodes]).toEqual([
     null,
     (await planFor(subject, 'lin-kv')).plan.nodes,
   ]);
