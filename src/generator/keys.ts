@@ -13,7 +13,6 @@ import type { Key, Nanos } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Generator, GeneratorContext, Step } from './generator.ts';
 import { limit } from './limits.ts';
-import { wasProcessed } from './probe.ts';
 import { done, noted, type OperationEvent, replaced, soonest } from './step.ts';
 
 export interface KeysOptions<T> {
@@ -33,8 +32,8 @@ export interface KeysOptions<T> {
    */
   readonly isStaggered?: boolean;
   /**
-   * Whether every second thread turns to a spare key, instead of one that is not served while the others are. Otherwise all threads soon
-   * wait on a dead shard. The spare key is replaced when it fails. @default false
+   * Whether every second thread turns to a spare key, instead of one whose last operations timed out. Otherwise all threads soon
+   * wait on a dead shard. The spare key is replaced when it times out too. @default false
    */
   readonly hasSpare?: boolean;
 }
@@ -42,7 +41,7 @@ export interface KeysOptions<T> {
 /** The key of the n-th operation follows from the seed and n, unless it goes to the spare key. */
 export function onKeys<T>(options: KeysOptions<T>): Generator<T> {
   assert(options.activeKeys > 0, 'onKeys needs at least one active key');
-  return keyed(options, { slots: [], begun: 0, index: 0, served: 0, owners: [] });
+  return keyed(options, { slots: [], begun: 0, index: 0, owners: [] });
 }
 
 /** The keys 0, 1, 2 and so on, each with between half of `operationsPerKey` and all of them. Nodes for Maelstrom expect numbers. */
@@ -64,8 +63,12 @@ export function keysForFinalReads(used: readonly Key[]): readonly Key[] {
 interface Slot<T> {
   readonly serial: number;
   readonly generator: Generator<T>;
-  /** The `served` of the ring when this key began, or was last served. */
-  readonly servedAt: number;
+  /** How many of its operations in a row have timed out. */
+  readonly timeouts: number;
+}
+
+function isStalled<T>(slot: Slot<T> | null | undefined): boolean {
+  return (slot?.timeouts ?? 0) >= 2;
 }
 
 interface Owner {
@@ -80,14 +83,9 @@ interface Keyring<T> {
   readonly begun: number;
   /** How many operations have been given so far. */
   readonly index: number;
-  /** How many operations the store has processed. Counted only with a spare key. */
-  readonly served: number;
   /** For each thread, the key of its last operation. */
   readonly owners: readonly (Owner | null)[];
 }
-
-/** A key is stalled when the store has served so many operations per active key since its last one. Chance does that once in 3,000. */
-const stalledAfter = 8;
 
 function keyed<T>(options: KeysOptions<T>, ring: Keyring<T>): Generator<T> {
   const { activeKeys, random } = options;
@@ -99,18 +97,19 @@ function keyed<T>(options: KeysOptions<T>, ring: Keyring<T>): Generator<T> {
       const first = random.fork('place', ring.index).integer(0, activeKeys - 1);
       for (let turn = 0; turn < activeKeys; turn++) {
         const usual = (first + turn) % activeKeys;
-        const isStalled = ring.served - (slots[usual]?.servedAt ?? ring.served) >= stalledAfter * activeKeys;
-        const place = isStalled && context.thread % 2 === 1 ? activeKeys : usual;
-        const asked = askPlace(options, { slot: slots[place] ?? null, begun, context, servedAt: ring.served });
+        const takesSpare = options.hasSpare && context.thread % 2 === 1 && isStalled(slots[usual]);
+        const place = takesSpare ? activeKeys : usual;
+        const slot = takesSpare && isStalled(slots[place]) ? null : (slots[place] ?? null);
+        const asked = askPlace(options, { slot, begun, context });
         if (asked === null) continue;
-        const { step, serial, servedAt } = asked;
+        const { step, serial, timeouts } = asked;
         begun = asked.begun;
         if (step.next !== slots[place]?.generator) {
-          slots = noted<Slot<T> | null>(slots, place, { serial, servedAt, generator: step.next }, null);
+          slots = noted<Slot<T> | null>(slots, place, { serial, timeouts, generator: step.next }, null);
         }
         if (step.kind === 'invoke') {
           const owners = noted<Owner | null>(ring.owners, context.thread, { place, serial }, null);
-          const next = keyed(options, { slots, begun, index: ring.index + 1, served: ring.served, owners });
+          const next = keyed(options, { slots, begun, index: ring.index + 1, owners });
           return { kind: 'invoke', value: step.value, next };
         }
         anyPending = true;
@@ -121,18 +120,10 @@ function keyed<T>(options: KeysOptions<T>, ring: Keyring<T>): Generator<T> {
       return { kind: 'pending', until, next };
     },
     after(event, thread) {
-      const { begun, index, owners } = ring;
-      const isCounted = options.hasSpare === true && event.type !== 'invoke';
-      const served = ring.served + Number(isCounted && wasProcessed(event));
-      const slots = told(ring, {
-        event,
-        thread,
-        served,
-        isSpareLost: isCounted && served === ring.served && owners[thread]?.place === activeKeys,
-      });
-      return slots === ring.slots && served === ring.served
+      const slots = told(ring, event, thread);
+      return slots === ring.slots
         ? self
-        : keyed(options, { slots, begun, index, served, owners });
+        : keyed(options, { slots, begun: ring.begun, index: ring.index, owners: ring.owners });
     },
   };
   return self;
@@ -144,23 +135,18 @@ const emptyKeysInARow = 1000;
 /** Asks the active key of a place, or else fresh keys until one has an operation. Null when there are no more keys. */
 function askPlace<T>(
   options: KeysOptions<T>,
-  at: {
-    readonly slot: Slot<T> | null;
-    readonly begun: number;
-    readonly context: GeneratorContext;
-    readonly servedAt: number;
-  },
+  at: { readonly slot: Slot<T> | null; readonly begun: number; readonly context: GeneratorContext },
 ): (Omit<Slot<T>, 'generator'> & { readonly step: Exclude<Step<T>, { kind: 'done' }>; readonly begun: number }) | null {
   let { slot, begun } = at;
   for (let tries = 0; tries <= emptyKeysInARow; tries++) {
     if (slot === null) {
       const key = options.keys(begun);
       if (key === null) return null;
-      slot = { serial: begun, servedAt: at.servedAt, generator: freshKey(options, key, begun) };
+      slot = { serial: begun, timeouts: 0, generator: freshKey(options, key, begun) };
       begun++;
     }
     const step = slot.generator.next(at.context);
-    if (step.kind !== 'done') return { step, serial: slot.serial, servedAt: slot.servedAt, begun };
+    if (step.kind !== 'done') return { step, serial: slot.serial, timeouts: slot.timeouts, begun };
     slot = null;
   }
   throw new AssertionError(`the generators of ${emptyKeysInARow} keys in a row had no operation`);
@@ -176,27 +162,13 @@ function freshKey<T>(options: KeysOptions<T>, key: Key, serial: number): Generat
 }
 
 /** Tells the key that gave the operation, unless another key has taken its place. */
-function told<T>(
-  ring: Keyring<T>,
-  {
-    event,
-    thread,
-    served,
-    isSpareLost,
-  }: {
-    readonly event: OperationEvent;
-    readonly thread: number;
-    readonly served: number;
-    readonly isSpareLost: boolean;
-  },
-): Keyring<T>['slots'] {
-  const { slots, owners } = ring;
+function told<T>({ slots, owners }: Keyring<T>, event: OperationEvent, thread: number): Keyring<T>['slots'] {
   const owner = owners[thread];
   const slot = owner ? slots[owner.place] : null;
   if (!owner || !slot || slot.serial !== owner.serial) return slots;
-  if (isSpareLost) return replaced(slots, owner.place, null);
   const generator = slot.generator.after(event, thread);
-  const servedAt = served > ring.served ? served : slot.servedAt;
-  if (generator === slot.generator && servedAt === slot.servedAt) return slots;
-  return replaced(slots, owner.place, { serial: slot.serial, generator, servedAt });
+  let { timeouts } = slot;
+  if (event.type !== 'invoke') timeouts = event.errorCode === 'timeout' ? timeouts + 1 : 0;
+  if (generator === slot.generator && timeouts === slot.timeouts) return slots;
+  return replaced(slots, owner.place, { serial: slot.serial, generator, timeouts });
 }

@@ -99,3 +99,21 @@ describe('onKeys', () => {
     expect(() => values(hollow)).toThrow(AssertionError);
   });
 });
+
+test.each([
+  ['ok', { type: 'ok' }, false],
+  ['a quick refusal', { type: 'fail', errorCode: 'unavailable' }, false],
+  ['a timeout', { type: 'info', errorCode: 'timeout' }, true],
+] as const)('only timeouts lead to the spare key: odd keys return %s', (_, completion, differs) => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const options = { random: Random.fromSeed(seed), activeKeys: 5, operationsPerKey: 100, keys: Number };
+    const [plain, withSpare] = [false, true].map(hasSpare =>
+      values(onKeys({ ...options, perKey: numbered, hasSpare }), {
+        threads: 6,
+        mostOperations: 2_000,
+        outcome: value => (keyOf(value) % 2 === 1 ? completion : { type: 'ok' }),
+      }).join(),
+    );
+    expect(plain !== withSpare, `seed ${seed}`).toBe(differs);
+  }
+});
