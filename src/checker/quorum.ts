@@ -65,14 +65,11 @@ function uselessNodes(turns: readonly QuorumTurn[]): readonly NodeName[] {
 }
 
 /** The store accepted a new write in that turn, so it had lost only some keys. */
-function describeMissingKeys({ paused, needed }: QuorumTurn, turns: readonly QuorumTurn[]): string {
-  const smaller = turns.filter(
-    turn => turn.needed.length > needed.length && turn.needed.some(node => needed.includes(node)),
-  );
-  const hasWorked = smaller.length > 0 && smaller.every(({ result }) => result === 'ok');
-  const retried = hasWorked ? `, but it worked with ${minoritiesIn(smaller)} paused one at a time` : '';
-  const seen = smaller.length === 0 ? paused.length - 1 : Number(hasWorked);
-  return `with ${enumerate(paused)} paused, some keys could not be read${retried}; if that is by design, set tolerates: ${seen}`;
+function describeMissingKeys({ paused }: QuorumTurn, turns: readonly QuorumTurn[]): string {
+  const working = turns.filter(({ result }) => result === 'ok');
+  const others = working.length > 0 ? `, but it worked with ${minoritiesIn(working)} paused in turn` : '';
+  const advice = 'lower tolerates if that is by design, or else set quorum to required, which waits longer';
+  return `with ${enumerate(paused)} paused, some keys could not be read in time${others}; ${advice}`;
 }
 
 function minoritiesIn(turns: readonly QuorumTurn[]): string {

@@ -59,17 +59,22 @@ test('a required proof fails exactly if a store tolerates less than it declares,
 test.each([unavailable, null])('auto goes on with one node if a pause takes only some keys: %j', async symptom => {
   const store = ring({ nodes: 5, copies: 3, spare: 1, symptom });
   const { facts, liveness } = await runStore(store, { ...options, nodes: 5, quorum: 'auto' });
-  expect(liveness?.summary).toMatch(/some keys could not be read, but it worked with .* set tolerates: 1/);
+  expect(liveness?.summary).toMatch(/some keys could not be read in time, but it worked with .* lower tolerates/);
   expect(facts.recovery?.find(({ name }) => name === 'quorum')?.waitedMs).toBeLessThan(3_000);
 });
 
-test('auto waits for shards that elect a leader', async () => {
+test.each([
+  [3, 2_000, null],
+  [5, 300, null],
+  [5, 300, unavailable],
+  [7, 1_200, unavailable],
+])('auto waits for shards that elect a leader: %i nodes, %i ms, %j', async (nodes, electionMs, symptom) => {
   let sinceMs = Infinity;
   const store = except(({ invocation: { key }, paused, phase, nowMs }) => {
     sinceMs = phase === 'liveness' && paused.length > 0 ? Math.min(sinceMs, nowMs) : Infinity;
-    return paused.includes(`n${(hashOf(key) % 3) + 1}`) && nowMs < sinceMs + 2_000 ? null : undefined;
+    return paused.includes(`n${(hashOf(key) % nodes) + 1}`) && nowMs < sinceMs + electionMs ? symptom : undefined;
   });
-  expect((await runStore(store, { ...options, quorum: 'auto' })).liveness?.stats['quorum']).toBe('proven');
+  expect((await runStore(store, { ...options, nodes, quorum: 'auto' })).liveness?.stats['quorum']).toBe('proven');
 });
 
 test.each(['1', '2', '3'])('clients that wait on a dead shard leave others to serve the rest: seed %s', async seed => {

@@ -279,7 +279,7 @@ async function probeWithout(
   if (!observed.writes.some(({ result }) => result === 'ok')) return { result: 'no-write', attempts: observed.writes };
   if (!isSatisfied(observed)) return { result: 'no-write', attempts: observed.checks };
   const isRequired = plan.quorum === 'required';
-  // The store works, so keys that it does not serve have lost too many copies, or their leader. A turn without one node waits for that.
+  // The store works, so keys that it does not serve have lost too many copies, or their leader. Only a turn without one node waits long.
   const patience = { deadlineMs, waitsForKeys: isRequired || paused.length === 1 };
   const outcomes = await Promise.all(earlier.map(each => findChanged(each, options.nodes, patience)));
   const failures = new Map(earlier.flatMap((each, at) => (outcomes[at] ? [[each, outcomes[at]] as const] : [])));

@@ -14,9 +14,11 @@ export type Outcome = Pick<QuorumTurn, 'result' | 'attempts'>;
 
 interface Patience {
   readonly deadlineMs: number;
-  /** Whether a key that no node serves gets that long too. A wrong value always does. */
+  /** Whether a key that no node serves gets that long too, or only the time of an election. A wrong value always does. */
   readonly waitsForKeys: boolean;
 }
+
+const electionMs = 1_500;
 
 /** For a workload whose final reads cannot be repeated: makes a write that every node shows, and returns its check. */
 export async function lastingChecks(probing: ProbeOptions): Promise<readonly ProbeCheck[]> {
@@ -71,7 +73,10 @@ async function readEarlier(
 ): Promise<Outcome['attempts']> {
   const attempts = new Attempts(options);
   if (!waitsForKeys) {
-    await Promise.all(options.nodes.map(node => holdsOn(node, check, attempts)));
+    await repeat(options, Math.min(deadlineMs, electionMs), async () => {
+      const held = await Promise.all(options.nodes.map(node => holdsOn(node, check, attempts)));
+      return held.includes(true);
+    });
     const results = attempts.latest().map(({ result }) => result);
     if (results.includes('ok') || !results.includes('stale')) return attempts.latest();
   }
