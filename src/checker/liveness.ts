@@ -98,7 +98,8 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   const proofs = (cuts && probe.quorum?.turns.length === 0 ? [cuts] : [quorum, cuts]).flatMap(
     each => each?.summary ?? [],
   );
-  const parts = accepted && problems.length === 0 ? [describeSuccess(probe, accepted), ...proofs] : problems;
+  const sample = probe.keys ? [`writes were slow, so only ${probe.keys.accepted} keys were tried for dead shards`] : [];
+  const parts = accepted && problems.length === 0 ? [describeSuccess(probe, accepted), ...sample, ...proofs] : problems;
   const summary = parts.join('; ');
   const stats = {
     status,
@@ -118,7 +119,7 @@ function checkProbe(probe: LivenessRecord): CheckResult {
 }
 
 function describeOutage({ keys }: LivenessRecord, otherwise: string): string {
-  if (!keys) return otherwise;
+  if (!keys?.failed.length) return otherwise;
   const others = countOf(keys.accepted, 'other key');
   return `${others} worked, but no node accepted a write to some keys (such as ${enumerate(keys.failed, 8)})`;
 }

@@ -51,7 +51,7 @@ export interface LivenessRecord extends ProbeObservations {
   /** The functions of the workload that do not write. */
   readonly readFunctions: readonly string[];
   readonly quorum?: QuorumRecord;
-  /** If only some keys accept no write: examples of them, and the number of others that accepted one. */
+  /** If only some keys accept no write, or the sample was cut short: examples of those keys, and the number of others that accepted one. */
   readonly keys?: { readonly failed: readonly string[]; readonly accepted: number };
 }
 

@@ -147,3 +147,20 @@ test.each([false, true])('a slow store gets as wide a sample as a quick one; in 
   expect((await runStore(slow, { ...brief, clock, isExploratory })).verdict).toBe('pass');
   expect(written.size).toBeGreaterThanOrEqual(isExploratory ? 256 : 512);
 });
+
+test.each([false, true])('very slow writes cut the sample short, and the result says so; dead: %s', async isDead => {
+  const clock = new FakeClock();
+  const slow = reference => {
+    const respond = failing((key, { phase }) => isDead && phase === 'liveness' && key > 1e6 && key % 8 === 1)(
+      reference,
+    );
+    return request =>
+      request.phase === 'liveness' && request.writes
+        ? sleep(clock, 300).then(() => respond(request))
+        : respond(request);
+  };
+  const run = await runStore(slow, { ...brief, clock, concurrency: 1, timeout: '1s' });
+  expect(run.verdict).toBe(isDead ? 'fail' : 'pass');
+  expect(run.liveness.summary).toMatch(isDead ? /other keys worked/ : /only 6\d keys were tried/);
+  expect(run.facts.recovery.find(({ name }) => name === 'keys').waitedMs).toBeLessThan(25_000);
+});

@@ -2,10 +2,11 @@
  * A dead shard rejects only its own keys. So this writes every key whose last write failed, a sample of the others, and new ones.
  * It follows the quorum proof, because a write repairs a replica that lacks the key.
  *
- * Each lane writes until a key fails. Those keys are then retried together. The size of the sample never depends on time,
- * or a slow store would be tested less.
+ * Each lane writes until a key fails. Those keys are then retried together. Only very slow writes cut the sample short,
+ * and the record then says so.
  */
 import type { Key } from '../../base/names.ts';
+import { nanosPerMs } from '../../base/time.ts';
 import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import { Attempts, type ProbeOptions, repeat, type Task } from '../../generator/run-probe.ts';
 import { firstGroupKeys } from '../../generator/shaped-keys.ts';
@@ -22,6 +23,8 @@ const sampleSizes = { run: 512, episode: 256, least: 64 };
 /** A store that rejects so many new keys in a row takes none. */
 const controlKeys = 16;
 const mostLanes = 8;
+/** After so long, the least sample is enough. */
+const sampleMs = 20_000;
 /** On a cluster that ran before, a run that starts a second later has the keys from here on. */
 const attachedKeyLimit = 1_000_000;
 
@@ -48,7 +51,7 @@ export async function probeKeys(
     return { stuck: left, isMet: left.length === 0 };
   });
   if (run.signal.aborted) return null;
-  return stuck[0] ? { ...record, rejected: stuck[0].attempts.latest(), ...writer.extentOf(stuck) } : record;
+  return { ...record, ...(stuck[0] && { rejected: stuck[0].attempts.latest() }), ...writer.extentOf(stuck) };
 }
 
 /** For a turn of the quorum proof. Returns the attempts at a key that no node accepted. */
@@ -85,6 +88,7 @@ class KeyWriter {
   private nodes: ProbeOptions['nodes'];
   private accepted = 0;
   private timeouts = 0;
+  private isCutShort = false;
 
   constructor(run: StartedRun, options: ProbeOptions, keys: readonly Key[]) {
     this.run = run;
@@ -120,11 +124,14 @@ class KeyWriter {
 
   /** Returns the key at which each lane stopped. A client program takes too long to start for a second lane. */
   async advance(): Promise<readonly Target[]> {
-    const { open, plan } = this.run;
+    const { open, plan, clock, activity } = this.run;
+    const end = clock.now() + sampleMs * nanosPerMs;
     const lane = async (): Promise<readonly Target[]> => {
       for (let key = this.next(); key !== undefined; key = this.next()) {
         const target = this.target(key);
-        if (!(await this.write(target))) return [target];
+        const isSkipped = clock.now() > end && this.accepted >= sampleSizes.least && !activity.keys.failed.has(key);
+        if (isSkipped) this.isCutShort = true;
+        else if (!(await this.write(target))) return [target];
       }
       return [];
     };
@@ -134,7 +141,8 @@ class KeyWriter {
 
   extentOf(stuck: readonly Target[]): Pick<LivenessRecord, 'keys'> {
     const failed = stuck.map(({ key }) => String(key));
-    return this.accepted > 0 && failed.length > 0 ? { keys: { failed, accepted: this.accepted } } : {};
+    const isNotable = this.accepted > 0 && (failed.length > 0 || this.isCutShort);
+    return isNotable ? { keys: { failed, accepted: this.accepted } } : {};
   }
 
   private next(): Key | undefined {
