@@ -12,6 +12,7 @@ import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
 import { chooseChange, damageModes, damageOrder, describeChange } from '../file-damage.ts';
 import { nodeFault } from '../node-fault.ts';
 import { killNode, revive } from '../node-state.ts';
+import { whyNotExpendable } from '../target.ts';
 import { onlyTolerated } from './wipe.ts';
 
 const schema = z.strictObject({
@@ -45,6 +46,9 @@ export const corruptFile: FaultKind = {
   needs: () => ['kill', 'damage'],
   trial: { parameters: { mode: 'flip' } },
   ...onlyTolerated,
+  impossible: ({ target }, nodeCount, tolerates) =>
+    whyNotExpendable(target, nodeCount, tolerates) ??
+    (whyNotExpendable(target, nodeCount) && 'only a minority of the nodes may have damaged files'),
   prepare: (context, parameters) => corruption(context, schema.parse(parameters)),
 };
 

@@ -1,5 +1,6 @@
 /**
  * Keeps the nodes that lose data to what each group tolerates: in each fault, and over the whole of a run that damages files.
+ * There they are also a minority, because the others must vouch for the data.
  *
  * Nothing shows when a store has repaired a damaged file, if ever. So every fault that destroys data, before or after the damage,
  * draws on one set of nodes that never shrinks. It grows only to the size of the target: `one` keeps hitting the same node.
@@ -7,7 +8,7 @@
 import type { NodeName } from '../../base/names.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import { namesIn, targetSize } from '../../fault/target.ts';
-import { type Tolerances, toleranceOf } from '../../fault/tolerance.ts';
+import { isClaimedLoss, type Tolerances, toleranceOf } from '../../fault/tolerance.ts';
 
 export interface DamageRequest {
   readonly kind: FaultKind;
@@ -42,7 +43,7 @@ export class DamageBudget {
   allows({ kind, scope }: DamageRequest, targets: readonly NodeName[]): boolean {
     const isHit = (node: NodeName): boolean => this.spent.has(node) || targets.includes(node);
     return (
-      !this.covers(kind) || scope.every(group => group.filter(isHit).length <= toleranceOf(group, this.tolerances))
+      !this.covers(kind) || scope.every(group => isClaimedLoss(group.filter(isHit).length, group, this.tolerances))
     );
   }
 

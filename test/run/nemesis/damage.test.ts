@@ -92,3 +92,14 @@ test('no fault destroys the data of more nodes than the store tolerates, and a m
   });
   await fc.assert(property, { numRuns: fuzzRuns(200), seed: 1 });
 });
+
+test.each([2, 4, 6])('however many of %i nodes may be lost, only a minority gets damaged files', async size => {
+  const cluster = clusterOf(size);
+  const schedule = cluster.nodes.map(({ name }, at) =>
+    fault({ id: at + 1, beginMs: 1_000 * at, endMs: 1_000 * at + 800, kind: 'corrupt-file', target: name }),
+  );
+  const run = stage(schedule, { cluster, tolerances: { tolerates: size - 1 } });
+  await run.clock.until(1_000 * size);
+  await healed(run);
+  expect(withDataLoss(run).size).toBe(size / 2 - 1);
+});
