@@ -114,7 +114,7 @@ export async function planFor(
     isExploratory: true,
     // A custom store may have a fixed ring or quorum, and would be blamed for the missing nodes.
     leastNodes: request.described ? base.plan.nodes.length : 1,
-    plan: { ...withoutDataAndLoad(planned.plan), ...way, claims, nemesis: [auditNemesis] },
+    plan: { ...withoutDataAndLoad(planned.plan), ...way, claims, nemesis: [auditNemesis], hitsOneLeader: true },
   };
 }
 

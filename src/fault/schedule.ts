@@ -22,7 +22,7 @@ import { procedureRound, type RoundName } from './rounds/rounds.ts';
 import { scheduleRounds } from './rounds/schedule.ts';
 import type { Draft, Step } from './rounds/script.ts';
 import { checkAim, scopesOf, soleGroup, whyNotIn } from './scope.ts';
-import type { Tolerances } from './tolerance.ts';
+import { type Tolerances, withoutTolerances } from './tolerance.ts';
 import { usualFailoverLimitMs } from './until-failover.ts';
 
 /** Includes both bounds. */
@@ -159,7 +159,11 @@ function chooseFaults(swarm: Swarm, name: string, options: ExpandOptions): reado
   for (const step of swarm.faults) checkAim(step, groups, step.place);
   const possible = swarm.faults.filter(step => whyImpossible(step, options) === null);
   if (possible.length === 0)
-    throw impossible(`no fault of ${name} is possible in a cluster of this size (${nodes.length})`);
+    throw impossible(
+      `no fault of ${name} is possible in a cluster of this size (${nodes.length})`,
+      swarm.faults,
+      options,
+    );
   const size = Math.min(possible.length, drawWhole(random.fork('size'), swarm.choose));
   return random.fork('choice').shuffle(possible).slice(0, size);
 }
@@ -183,7 +187,8 @@ function expandRounds(
       hint: 'describe one, such as system.membership: docs/guides/maintenance.md',
     });
   const drafts = nodes.length > 1 ? scheduleRounds({ ...options, names, nodes, allows, overlap, procedures }) : [];
-  if (drafts.length === 0) throw impossible(`${name} needs several replicas that can be partitioned, paused or killed`);
+  if (drafts.length === 0)
+    throw impossible(`${name} needs several replicas that can be partitioned, paused or killed`, [], options);
   return drafts.map(draft => ({ ...draft, ...aim }));
 }
 
@@ -247,11 +252,13 @@ function requirePossible(step: FaultStep, options: ExpandOptions): void {
   checkAim(step, groups ?? [soleGroup(nodes)], step.place);
   const why = whyImpossible(step, options);
   const sizes = groups?.map(group => `${group.nodes.length} in ${group.name}`).join(', ') ?? nodes.length;
-  if (why !== null) throw impossible(`${why}; this cluster has ${sizes}`, step.place);
+  if (why !== null) throw impossible(`${why}; this cluster has ${sizes}`, [step], options, step.place);
 }
 
-function impossible(message: string, place?: Place): OrdealError {
-  const hint = 'run it with more nodes, or choose another nemesis';
+function impossible(message: string, steps: readonly FaultStep[], options: ExpandOptions, place?: Place): OrdealError {
+  const isDeclared = steps.some(step => whyImpossible(step, withoutTolerances(options)) === null);
+  const remedy = isDeclared ? 'raise tolerates if the store can lose more nodes' : 'run it with more nodes';
+  const hint = `${remedy}, or choose another nemesis`;
   return new OrdealError(message, { code: 'FAULT_IMPOSSIBLE', hint, place });
 }
 

@@ -19,9 +19,10 @@ import { largestMinority } from './tolerance.ts';
 /** The target words and what they mean. A new one needs a colon, or it could be the name of a user's node. */
 export const targetWords = {
   one: 'one node, chosen by the seed',
-  minority: 'the largest strict minority, chosen by the seed; a fault that destroys data stays within `tolerates`',
+  minority:
+    'the largest strict minority, chosen by the seed; a fault that destroys data stays within `system.tolerates`',
   majority: 'the smallest majority, chosen by the seed',
-  primaries: 'the leaders when the fault begins, or the last known ones; one node if none has led, or all do',
+  primaries: 'the leaders when the fault begins, or the last known ones; one node if there has been no leader',
   'last:elected':
     'the node that became leader last, even if an earlier leader has not noticed; without leaders, each node in turn',
   followers: 'one follower at the start of the fault; any node when no leader is known',
@@ -42,6 +43,8 @@ export interface TargetContext {
   readonly down: ReadonlySet<NodeName>;
   /** Nodes that say that they lead. Only needed for targets for which `asksPrimaries` is true. */
   readonly primaries: readonly NodeName[];
+  /** That of the plan. */
+  readonly hitsOneLeader?: boolean | undefined;
   readonly random: Random;
 }
 
@@ -147,7 +150,8 @@ function resolveByRole(target: TargetWord, free: readonly NodeName[], context: T
       targets: free.slice(0, 1),
       note: context.nodes.length > 1 ? 'chosen at random because no primary is known' : null,
     };
-  if (aimsAtLeader(target) && primaries.length === context.nodes.length && primaries.length > 1)
+  const allLead = primaries.length === context.nodes.length && primaries.length > 1;
+  if (aimsAtLeader(target) && allLead && context.hitsOneLeader)
     return { targets: free.slice(0, 1), note: 'chosen at random because every node leads' };
   if (aimsAtLeader(target)) return withoutBusy(primaries, context);
   const targets = free.filter(node => !primaries.includes(node)).slice(0, 1);

@@ -40,6 +40,7 @@ export const planFields = {
   schedule: { scope: 'mix', replay: 'saved' },
   timeLimitMs: { scope: 'mix', replay: 'saved' },
   isElastic: { scope: 'mix', replay: 'saved' },
+  hitsOneLeader: { scope: 'mix', replay: 'saved' },
   slower: { scope: 'mix', replay: 'saved' },
   alongside: { scope: 'mix', replay: 'saved' },
   workload: { scope: 'workload', replay: 'saved' },

@@ -16,11 +16,12 @@ function resolve(
     down?: readonly NodeName[];
     primaries?: readonly NodeName[];
     seed?: number;
+    hitsOneLeader?: boolean;
   } = {},
 ) {
-  const { down = [], busy = down, primaries = [], seed = 1 } = options;
+  const { down = [], busy = down, primaries = [], seed = 1, hitsOneLeader } = options;
   const random = Random.fromSeed(seed);
-  return resolveTarget(target, { nodes, busy: new Set(busy), down: new Set(down), primaries, random });
+  return resolveTarget(target, { nodes, busy: new Set(busy), down: new Set(down), primaries, hitsOneLeader, random });
 }
 
 describe('targets', () => {
@@ -68,8 +69,9 @@ describe('targets', () => {
     for (const word of Object.keys(targetWords)) expect(resolve(word, { seed: 7 })).toEqual(resolve(word, { seed: 7 }));
   });
 
-  test('primaries are one node if every node leads, and the fault says so', () => {
-    const chosen = seeds.map(seed => resolve('primaries', { primaries: nodes, seed }));
+  test('if every node leads, primaries are all of them, but one in an audit, which says so', () => {
+    expect(resolve('primaries', { primaries: nodes })).toEqual({ targets: nodes, note: null });
+    const chosen = seeds.map(seed => resolve('primaries', { primaries: nodes, seed, hitsOneLeader: true }));
     expect(chosen.every(({ targets, note }) => targets.length === 1 && note !== null)).toBe(true);
     expect(new Set(chosen.flatMap(({ targets }) => targets)).size).toBe(nodes.length);
   });

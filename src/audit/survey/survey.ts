@@ -12,7 +12,7 @@ import { crashState } from '../../fault/kinds/crash-state.ts';
 import { replicasIn } from '../../fault/schedule.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import { targetSize } from '../../fault/target.ts';
-import { isClaimedLoss } from '../../fault/tolerance.ts';
+import { isClaimedLoss, withoutTolerances } from '../../fault/tolerance.ts';
 import { exceptionFor, isExcepted } from '../../verdict/claims.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
@@ -148,10 +148,15 @@ async function surveyFaults(
   const selected = await movesOfNemeses(subject, nemeses);
   const configured = configuredNemeses(subject).filter(name => !nemeses.includes(name));
   const all = [...selected, ...catalogueMoves(usual), ...(await movesOfNemeses(subject, configured))];
+  const fits = (move: Move, cluster: PlannedRun): boolean => {
+    const isAsked = options.named?.includes(move.kind) || only?.includes(move.family);
+    const plan = isAsked && !subject.request.described ? withoutTolerances(cluster.plan) : cluster.plan;
+    return whyImpossible(move, { ...cluster, plan }) === null;
+  };
   const whyExcluded = (move: Move): string | null => {
     const isSelected = !only || selected.includes(move) || only.includes(move.kind) || only.includes(move.family);
     if (!isSelected) return 'not selected by --fault';
-    const isPossible = clusters.some(cluster => whyImpossible(move, cluster) === null);
+    const isPossible = clusters.some(cluster => fits(move, cluster));
     return isPossible ? whyTooShort(faultKind(move.kind, usual.faults), options) : whyImpossible(move, usual);
   };
   const wanted = all.filter(move => whyExcluded(move) === null);
@@ -183,7 +188,7 @@ async function surveyFaults(
   const placed = (move: Move): Move => ({
     ...move,
     workloads: workloadsFor(move),
-    nodeCounts: clusters.filter(cluster => whyImpossible(move, cluster) === null).map(({ plan }) => plan.nodes.length),
+    nodeCounts: clusters.filter(cluster => fits(move, cluster)).map(({ plan }) => plan.nodes.length),
     isExcepted: isExcepted(move, subject.claims),
     mayDestroy: move.family === 'power-loss' && hitsMajority(move, replicasOf(usual).length),
     ...(isClaimedOnce(move, subject) ? { isExclusive: true } : { refutable: refutableShare(move, subject) }),

@@ -3,7 +3,7 @@
  * every run. They last until the last run has left, so a run that ends early takes no fault from the others.
  */
 import { present } from '../../base/assert.ts';
-import type { NodeName } from '../../base/names.ts';
+import { auditNemesis, type NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
 import { Ledger } from '../nemesis/ledger.ts';
@@ -53,7 +53,8 @@ export class SharedFaults {
     try {
       this.nemesis = new RunningNemesis({
         schedule: plan.schedule,
-        tolerances: plan,
+        tolerances: limitsDataLoss(plan) ? plan : undefined,
+        hitsOneLeader: plan.hitsOneLeader,
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         // If the store is only slow, an audit goes on with its next episode. A run has no other, so it waits until its end.
@@ -136,4 +137,9 @@ function leaderQuestions({ plan, open, clock, signal }: Observer, roles: Roles |
     ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
     ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
   };
+}
+
+/** What a built-in store tolerates limits only an audit. If that is nothing, the audit destroys data only because it was asked to. */
+export function limitsDataLoss({ system, nemesis, tolerates }: Stage['plan']): boolean {
+  return 'described' in system || (nemesis.includes(auditNemesis) && tolerates !== 0);
 }

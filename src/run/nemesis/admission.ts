@@ -32,6 +32,8 @@ export interface AdmissionOptions extends Leadership, Pick<FaultContext, 'claims
   readonly schedule: readonly ScheduledFault[];
   readonly links: LinkTable;
   readonly ownKinds?: readonly FaultKind[];
+  /** That of the plan. */
+  readonly hitsOneLeader?: boolean | undefined;
   /** Nodes that are never targets, because they may not be members. @default none */
   readonly aside?: readonly NodeName[] | undefined;
   /** Resolves when the system has answered for the first time; no fault begins before. @default at once */
@@ -216,6 +218,7 @@ export class Admission {
         [...down.flatMap(({ nodes }) => nodes), ...stopped, ...joining].filter(node => members.includes(node)),
       ),
       primaries,
+      hitsOneLeader: this.options.hitsOneLeader,
       random: random.fork('targets'),
     });
     const { targets, note } = kind.addsMember ? chosen : onlyRunning(chosen, states);

@@ -31,7 +31,7 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   claims?(settings: z.output<S>): Claims;
   /** Whether any majority of its nodes can serve all data, so that audits make the quorum proof. @default false */
   readonly survivesMinority?: boolean;
-  /** How many nodes with clients can be lost while every key stays usable. Audits then make the quorum proof. @default the largest minority */
+  /** How many nodes with clients can be lost while every key stays usable. Audits then make the quorum proof, and destroy no more data unasked. @default the largest minority */
   tolerates?(nodeCount: number, settings: z.output<S>): number;
   /** Set if these settings run an outdated built-in image. A version or an image that the user names does not count. */
   oldRelease?(settings: z.output<S>): OldRelease | null;

@@ -156,3 +156,12 @@ test.each([
 ])('the plan of %s with %i nodes tolerates %s', (system, nodes, tolerates) => {
   expect(makePlan({ system, nodes }).tolerates).toBe(tolerates);
 });
+
+test.each([
+  ['nodes: [meta1, meta2], tolerates: 1', 'corrupt-file', 'more nodes, or'],
+  ['nodes: [meta1, meta2, meta3], tolerates: 0', 'wipe-one', 'raise tolerates'],
+  [groups('', 'tolerates: 0'), 'wipe-one@meta', 'raise tolerates'],
+])('%s with %s gets the hint "%s"', (system, nemesis, hint) => {
+  const error = { code: 'FAULT_IMPOSSIBLE', hint: expect.stringContaining(hint) };
+  expect(() => planOf(system, nemesis)).toThrow(expect.objectContaining(error));
+});

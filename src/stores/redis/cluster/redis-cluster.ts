@@ -42,8 +42,14 @@ export const redisCluster = {
   ...redisClusterProtocol,
   summary: 'Redis Cluster: keys sharded across primaries, with slot migration',
   oldRelease,
-  claims: () => ({ expiry: 'wall-clock', except: [tornLog] }),
-  // It has no replicas.
+  claims: () => ({
+    expiry: 'wall-clock',
+    except: [
+      tornLog,
+      { guarantees: ['durability', 'recovery'], under: ['data-loss'], reason: 'this cluster has no replicas' },
+    ],
+  }),
+  without: { damage: 'this cluster has no replicas' },
   tolerates: () => 0,
   tuning: { 'rewrite-after': ['4kb', '64mb'] },
   expected: {
