@@ -67,7 +67,7 @@ function uselessNodes(turns: readonly QuorumTurn[]): readonly NodeName[] {
 /** The store accepted a new write in that turn, so it had lost only some keys. */
 function describeMissingKeys({ paused }: QuorumTurn, turns: readonly QuorumTurn[]): string {
   const working = turns.filter(({ result }) => result === 'ok');
-  const others = working.length > 0 ? `, but it worked with ${minoritiesIn(working)} paused in turn` : '';
+  const others = working.length > 0 ? `, but it worked with ${minoritiesIn(working)} paused in separate turns` : '';
   const advice = 'lower tolerates if that is by design, or else set quorum to required, which waits longer';
   return `with ${enumerate(paused)} paused, some keys could not be read in time${others}; ${advice}`;
 }
