@@ -1,6 +1,6 @@
 /** What a built-in store tolerates limits the choices of an audit, but not those of a user. */
 import { expect, test } from 'vitest';
-import { planSchedule, selectFaults } from '../../src/audit/fault-selection.ts';
+import { selectFaults } from '../../src/audit/fault-selection.ts';
 import { planFor, subjectOf } from '../../src/audit/subject.ts';
 import { survey } from '../../src/audit/survey/survey.ts';
 import { exceptionFor } from '../../src/verdict/claims.ts';

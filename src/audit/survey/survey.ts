@@ -139,7 +139,6 @@ async function surveyFaults(
 ): Promise<Pick<Survey, 'faults' | 'overlayKinds' | 'discover'> & Pick<Space, 'moves'>> {
   const {
     usable,
-    clusters,
     faults: only,
     capabilitiesOf = async planned => bestCapabilities(planned) ?? { capabilities: new Set() },
   } = options;
@@ -148,15 +147,10 @@ async function surveyFaults(
   const selected = await movesOfNemeses(subject, nemeses);
   const configured = configuredNemeses(subject).filter(name => !nemeses.includes(name));
   const all = [...selected, ...catalogueMoves(usual), ...(await movesOfNemeses(subject, configured))];
-  const fits = (move: Move, cluster: PlannedRun): boolean => {
-    const isAsked = options.named?.includes(move.kind) || only?.includes(move.family);
-    const plan = isAsked && !subject.request.described ? withoutTolerances(cluster.plan) : cluster.plan;
-    return whyImpossible(move, { ...cluster, plan }) === null;
-  };
   const whyExcluded = (move: Move): string | null => {
     const isSelected = !only || selected.includes(move) || only.includes(move.kind) || only.includes(move.family);
     if (!isSelected) return 'not selected by --fault';
-    const isPossible = clusters.some(cluster => fits(move, cluster));
+    const isPossible = nodeCountsFor(move, subject, options).length > 0;
     return isPossible ? whyTooShort(faultKind(move.kind, usual.faults), options) : whyImpossible(move, usual);
   };
   const wanted = all.filter(move => whyExcluded(move) === null);
@@ -188,7 +182,7 @@ async function surveyFaults(
   const placed = (move: Move): Move => ({
     ...move,
     workloads: workloadsFor(move),
-    nodeCounts: clusters.filter(cluster => fits(move, cluster)).map(({ plan }) => plan.nodes.length),
+    nodeCounts: nodeCountsFor(move, subject, options),
     isExcepted: isExcepted(move, subject.claims),
     mayDestroy: move.family === 'power-loss' && hitsMajority(move, replicasOf(usual).length),
     ...(isClaimedOnce(move, subject) ? { isExclusive: true } : { refutable: refutableShare(move, subject) }),
@@ -205,6 +199,14 @@ async function surveyFaults(
   // Crash states are a source of their own.
   const moves = possible(all).filter(({ kind }) => kind !== crashState.name);
   return { moves, faults, discover, overlayKinds: new Set(byOverlay.map(({ kind }) => kind)) };
+}
+
+/** The sizes of the clusters that allow it. A fault that the user named may exceed what a built-in store tolerates. */
+function nodeCountsFor(move: Move, { request }: Subject, { clusters, named }: FaultSurveyOptions): readonly number[] {
+  const isForced = !request.described && named?.some(name => name === move.kind || name === move.family);
+  const allows = (cluster: PlannedRun): boolean =>
+    whyImpossible(move, isForced ? { ...cluster, plan: withoutTolerances(cluster.plan) } : cluster) === null;
+  return clusters.filter(allows).map(({ plan }) => plan.nodes.length);
 }
 
 function hitsMajority({ aim }: Move, replicas: number): boolean {
