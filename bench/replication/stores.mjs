@@ -54,7 +54,7 @@ export const stores = {
   },
   ring: {
     bugs: {
-      ...ring('lin.yaml', 'read-no-write-back', ...valueUndone),
+      ...ring('lin.yaml', 'read-no-write-back', ...valueUndone, 'lost-update'),
       ...ring('lin.yaml', 'promise-not-saved', ...twoValuesChosen),
       ...ring('lin.yaml', 'promised-as-accepted', ...twoValuesChosen),
       ...ring('lin.yaml', 'unavailable-after-partial', 'dirty-read', 'wrong-count'),
