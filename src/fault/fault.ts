@@ -12,7 +12,7 @@ import type { Claims, FaultFamily } from '../base/claims.ts';
 import type { LoadPattern } from '../base/data-kinds.ts';
 import type { Place } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
-import type { NodeName } from '../base/names.ts';
+import type { Nanos, NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Clock } from '../base/time.ts';
 import type { FaultRecord, Forgettable } from '../history/event.ts';
@@ -41,15 +41,13 @@ export interface FaultKind extends Importable {
   readonly leavesDamage?: boolean;
   /** By how much a timer that a node sets during the fault may fire late afterwards. For a clock fault, this needs `claims.expiry`. @default 0 */
   readonly delaysTimersMs?: (parameters: Parameters, forMs?: number) => number;
-  /** Set for an operator's procedure. The round `procedures` then interrupts it with other faults. */
+  /**
+   * Set for an operator's procedure, which the round `procedures` then interrupts. A change of members or shards overlaps no other,
+   * and no upgrade or loss of data. If its `begin` or `end` fails, it stays pending, and `end` is repeated, last after healing.
+   */
   readonly procedure?: Procedure;
   /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
   readonly addsMember?: boolean;
-  /**
-   * Whether it changes members or moves shards. If its `begin` or `end` fails, the outcome is unknown: the fault stays pending, and
-   * `end` is repeated, last after healing. It overlaps no other such fault, upgrade or loss of data. @default false
-   */
-  readonly changesTopology?: boolean;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */
   readonly judgedBy?: string;
   /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves no further run. @default false */
@@ -186,6 +184,8 @@ export interface StoreView {
   onAcknowledged(listener: (node: NodeName) => void): () => void;
   /** The keys of the clients' latest requests. */
   busyKeys?(): readonly string[];
+  /** Whether a fault has taken the node down, or cut it off from the majority, at any time since then. */
+  wasHit?(node: NodeName, since: Nanos): boolean;
 }
 
 /** One fault that is ready to begin. */

@@ -8,7 +8,12 @@ export interface Procedure {
   readonly isOnce?: boolean;
 }
 
+/** Whether it changes members or shards. Such a change can stay pending; see `run/nemesis/pending.ts`. */
+export function changesTopology(procedure: Procedure | undefined): boolean {
+  return procedure?.changes === 'members' || procedure?.changes === 'shards';
+}
+
 /** Whether it changes what the cluster consists of. Two such procedures at once can destroy a correct store. */
 export function isStructural(procedure: Procedure | undefined): boolean {
-  return procedure !== undefined && procedure.changes !== 'leader' && procedure.changes !== 'storage';
+  return changesTopology(procedure) || procedure?.changes === 'versions';
 }

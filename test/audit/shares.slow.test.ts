@@ -207,6 +207,17 @@ test('elections keep to the selected faults, and to those that the store claims'
 });
 
 test.each([
+  [[], true],
+  [[{ guarantees: ['durability'], under: ['crash'], reason: 'in memory' }], false],
+  [[{ guarantees: ['durability'], under: ['crash'], majority: true, reason: 'in memory' }], false],
+])('with the exceptions %j, all nodes are killed after a procedure: %s', async (except, expected) => {
+  const turns = turnsWithin(await spaceOf({ system: 'etcd', claims: { except } }), { budgetMs: 1_800_000 });
+  const faults = turns.filter(({ source }) => source === 'procedures').flatMap(({ schedule }) => schedule);
+  expect(faults.map(({ kind }) => kind)).toContain('replace-member');
+  expect(faults.some(({ kind, target }) => kind === 'kill' && target === 'all')).toBe(expected);
+});
+
+test.each([
   ['elections', true],
   ['partition-one', false],
 ])('an audit that is limited to the nemesis %s has elections: %s', async (name, expected) => {

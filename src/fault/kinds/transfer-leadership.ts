@@ -3,7 +3,7 @@
  * other faults can hit either side in the middle of a transfer.
  *
  * A transfer counts if the task completed, and the roles then name only other leaders. The store may ignore the proposed successor.
- * How it can mislead: if another fault deposes the leader at that moment, its election is taken for the transfer.
+ * It does not count if another fault hit the old leader meanwhile. If that leaves none, the transfers go on until one counts.
  */
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';
@@ -35,32 +35,45 @@ export const transferLeadership: FaultKind = {
 
 /** A store that only steps down needs an election. */
 const succession = { withinMs: 5_000, everyMs: 50 };
+/** This outlasts the time for which a measurement prolongs other faults. */
+const overtimeMs = 10_000;
 
 function transferFault(context: FaultContext, everyMs: number): Fault {
   const [finishing, ended] = [new AbortController(), new AbortController()];
   const transfers: string[] = [];
   let trouble = '';
+  let hasDiscarded = false;
   let loop = Promise.resolve();
+  async function attempt(): Promise<void> {
+    const since = context.clock.now();
+    try {
+      const { from, to } = await transfer(context, ended.signal);
+      if (context.store?.wasHit?.(from, since)) {
+        hasDiscarded = true;
+        trouble = `another fault may have deposed ${from}`;
+      } else transfers.push(`from ${from} to ${to}`);
+    } catch (error) {
+      trouble = cut((error as Error).message, 200);
+    }
+  }
   async function repeat(): Promise<void> {
     while (!finishing.signal.aborted) {
-      try {
-        transfers.push(await transfer(context, ended.signal));
-      } catch (error) {
-        trouble = cut((error as Error).message, 200);
-      }
+      await attempt();
       await sleep(context.clock, everyMs, finishing.signal).catch(() => undefined);
     }
   }
   return {
     description: `starting with ${context.targets.join(' ')}`,
     targets: context.targets,
-    patienceMs: taskDeadlineMs + 2 * succession.withinMs,
+    patienceMs: 2 * (taskDeadlineMs + 2 * succession.withinMs) + overtimeMs,
     async begin() {
       loop = repeat();
     },
     async effect() {
       finishing.abort();
       if (transfers.length === 0) await loop;
+      const overtime = { ...succession, clock: context.clock, signal: ended.signal, withinMs: overtimeMs };
+      if (transfers.length === 0 && hasDiscarded) await repeatUntil(overtime, attempt, () => transfers.length > 0);
       return transfers.length === 0
         ? { tookEffect: false, evidence: `no transfer was seen: ${trouble}` }
         : { tookEffect: true, evidence: `the leader changed ${times(transfers.length)}, first ${transfers[0]}` };
@@ -73,8 +86,7 @@ function transferFault(context: FaultContext, everyMs: number): Fault {
   };
 }
 
-/** Resolves with `from n1 to n3`. */
-async function transfer(context: FaultContext, signal: AbortSignal): Promise<string> {
+async function transfer(context: FaultContext, signal: AbortSignal): Promise<{ from: NodeName; to: string }> {
   const { cluster, store, clock, random, target, targets } = context;
   const control = present(cluster.maintenance, 'the cluster has the capability transfer-leadership');
   const leadersAmong = async (nodes: readonly NodeName[]): Promise<readonly NodeName[]> =>
@@ -87,5 +99,5 @@ async function transfer(context: FaultContext, signal: AbortSignal): Promise<str
   const hasPassed = (leaders: readonly NodeName[]): boolean => leaders.length > 0 && !leaders.includes(from);
   const leaders = await repeatUntil({ clock, signal, ...succession }, () => leadersAmong(peers), hasPassed);
   if (!hasPassed(leaders)) throw new Error(`the task completed on ${from}, but no other node took over`);
-  return `from ${from} to ${leaders.join(' ')}`;
+  return { from, to: leaders.join(' ') };
 }

@@ -7,6 +7,7 @@
  */
 import type { Key } from '../../base/names.ts';
 import { nanosPerMs } from '../../base/time.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import { Attempts, type ProbeOptions, repeat, type Task } from '../../generator/run-probe.ts';
 import { firstGroupKeys } from '../../generator/shaped-keys.ts';
@@ -61,6 +62,16 @@ export async function writeNewKeys(run: StartedRun, options: ProbeOptions): Prom
   return stuck && !run.signal.aborted ? stuck.attempts.latest() : [];
 }
 
+/** Whether the store accepts one of several keys. If the workload has only one, a shard move may be all that blocks it. */
+export async function mayAcceptSomeKey(run: StartedRun, options: ProbeOptions): Promise<boolean> {
+  const keys = options.probe.writeKey ? keysAfterHealing(run, options).slice(0, controlKeys) : [];
+  if (keys.length < controlKeys)
+    return run.plan.schedule.some(({ kind }) => faultKind(kind, run.faults).procedure?.changes === 'shards');
+  const writer = new KeyWriter(run, options, keys);
+  while (writer.accepted === 0) if ((await writer.advance()).length === 0) break;
+  return writer.accepted > 0;
+}
+
 function keysAfterHealing(run: StartedRun, options: ProbeOptions): readonly Key[] {
   const { worked, failed } = run.activity.keys;
   const sample = sampleOf(run, options, { used: options.probe.rewrite ? [...worked] : [], size: sampleSizeOf(run) });
@@ -82,11 +93,11 @@ interface Target {
 }
 
 class KeyWriter {
+  accepted = 0;
   private readonly run: StartedRun;
   private readonly options: ProbeOptions;
   private waiting: Key[];
   private nodes: ProbeOptions['nodes'];
-  private accepted = 0;
   private timeouts = 0;
   private isCutShort = false;
 

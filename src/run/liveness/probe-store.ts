@@ -7,8 +7,8 @@ import { type LivenessMode, type LivenessRecord, noObservations } from '../../hi
 export interface ProbeStoreOptions {
   readonly mode: LivenessMode | undefined;
   readonly isHealed: boolean;
-  /** See `Healing`. The probe can then fail, but not pass. @default false */
-  readonly isOnlyUnsettled?: boolean;
+  /** Set if only a change is pending. The probe then cannot pass, and fails only if this is false: a shard may be halfway. */
+  readonly mayAcceptOtherKeys?: (probing: ProbeOptions) => Promise<boolean>;
   readonly readFunctions: readonly string[];
   readonly recorder: { phase(name: PhaseName): unknown };
   /** Called only if the store is to be probed. Returns null if no write ever succeeded. */
@@ -38,7 +38,7 @@ export async function probeStore(options: ProbeStoreOptions): Promise<ProbedStor
   });
   options.recorder.phase('liveness');
   if (options.mode === 'waived') return notProbed('waived');
-  if (!options.isHealed && !options.isOnlyUnsettled) return notProbed('not-healed');
+  if (!options.isHealed && !options.mayAcceptOtherKeys) return notProbed('not-healed');
   const prepared = await options.prepare();
   if (prepared === null) return notProbed('never-wrote');
 
@@ -52,6 +52,8 @@ export async function probeStore(options: ProbeStoreOptions): Promise<ProbedStor
     const repeated = earlierWrites ? await probeEarlierWrites(probing, observations, earlierWrites) : {};
     return { status: 'probed', readFunctions, ...observations, ...repeated };
   });
-  const provesNothing = !options.isHealed && record.writes.some(({ result }) => result === 'ok');
+  if (options.isHealed) return { record, probing };
+  const provesNothing =
+    record.writes.some(({ result }) => result === 'ok') || (await options.mayAcceptOtherKeys?.(probing));
   return provesNothing ? notProbed('not-healed') : { record, probing };
 }

@@ -20,7 +20,6 @@ import { amongMembers, type MemberScope } from './among-members.ts';
 import { DamageBudget } from './damage-budget.ts';
 import { deadlines } from './heal.ts';
 import { type ActiveFault, changesNodes, inTheWay, nameOf, takesDown } from './overlap.ts';
-import { conflicts } from './pending.ts';
 import type { ScheduleTime } from './schedule-time.ts';
 import { eligibleScopes, leaderCandidates } from './scopes.ts';
 import type { StoreWatch } from './store-watch.ts';
@@ -143,10 +142,7 @@ export class Admission {
     if (signal.aborted) return overBefore;
     if (this.isQuiet) return 'a test had requested a fault-free period';
     if (time.nowMs() > latestMs) return 'it could not start on time';
-    const active = [...this.active.values()];
-    const other =
-      inTheWay({ ...kind, planned }, active) ??
-      active.find(each => conflicts([planned, each.planned], this.options.ownKinds));
+    const other = inTheWay({ ...kind, planned }, [...this.active.values()]);
     if (other) return `${nameOf(other.planned, other.nodes)} was not over yet`;
     return this.choose({ planned, kind, primaries, states });
   }
@@ -256,7 +252,7 @@ export class Admission {
     const nodes = changesNodes(holds) ? targets : [];
     if (procedure && ![...this.active.values()].some(other => other.procedure)) [this.lastChanged] = targets;
     const reserved = (): readonly NodeName[] => fault.reserved?.() ?? nodes;
-    this.active.set(planned.id, { planned, holds, nodes, reserved, ...(procedure && { procedure }) });
+    this.active.set(planned.id, { ...kind, planned, nodes, reserved });
     return admitted;
   }
 

@@ -29,6 +29,7 @@ import {
 import { adaptedTo, checkSchedule, faultKind, requireCapabilities } from '../../fault/kinds/catalogue.ts';
 import { LinkTable } from '../../fault/link-table.ts';
 import { isAboutDeadNodes, isNotReady } from '../../fault/node-state.ts';
+import { changesTopology } from '../../fault/procedure.ts';
 import { showAim } from '../../fault/scope.ts';
 import type { FaultRecord } from '../../history/event.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
@@ -36,7 +37,7 @@ import { Admission, type AdmissionOptions, type AdmittedFault, overBefore } from
 import { type CueOptions, Cues } from './cues.ts';
 import { type FailoverOptions, Failovers } from './failovers.ts';
 import { deadlines, endDeadlineMs, healCluster, isHealed, unhealed } from './heal.ts';
-import { countInterruptions, type Span } from './interruptions.ts';
+import { countInterruptions, type Timeline } from './interruptions.ts';
 import type { LedgerLine } from './ledger.ts';
 import { changesNodes, nameOf, takesDown } from './overlap.ts';
 import { type PendingChange, settleChanges } from './pending.ts';
@@ -98,8 +99,8 @@ export class RunningNemesis implements AsyncDisposable {
   private readonly ends: Promise<void>[] = [];
   /** For each fault that has started to begin: resolves when it has begun. */
   private readonly begins: Promise<unknown>[] = [];
-  /** When the procedures, partitions and outages that took effect were under way. */
-  private readonly spans: Span[] = [];
+  /** Of the faults that took effect. */
+  private readonly timelines: Timeline[] = [];
   /** By id, the faults whose time has come. */
   private readonly runs = new Map<number, { readonly done: Promise<void>; readonly withdrawn: AbortController }>();
   /** Aborted, and replaced, to end the active faults. */
@@ -152,7 +153,7 @@ export class RunningNemesis implements AsyncDisposable {
   }
 
   get stakes(): Stakes {
-    const procedures = countInterruptions(this.spans);
+    const procedures = countInterruptions(this.timelines);
     return { ...this.store.stakes, ...(procedures.length > 0 && { procedures }) };
   }
 
@@ -163,8 +164,9 @@ export class RunningNemesis implements AsyncDisposable {
     );
   }
 
-  isMovingShards(): boolean {
-    return [...this.open.values()].some(({ holds }) => holds === 'shards');
+  /** The targets of the faults that are not undone. */
+  affectedNodes(): readonly NodeName[] {
+    return [...this.open.values()].flatMap(({ record }) => record.targets);
   }
 
   /** Aborted when the schedule reaches this time, or when the nemesis stops. */
@@ -276,13 +278,13 @@ export class RunningNemesis implements AsyncDisposable {
       this.touched.set(node, new Set(this.touched.get(node)).add(holds));
     }
     this.inForceUntil.set(id, Infinity);
-    this.store.faultBegins();
+    const endHit = this.store.faultBegins(record, takesDown(holds));
     const startedAt = clock.now();
     const beginning = this.begin(admitted);
     this.begins.push(beginning);
     const refusal = await beginning;
     // The outcome of a change is unknown, and its end repeats it.
-    const failure = kind.changesTopology ? null : refusal;
+    const failure = changesTopology(kind.procedure) ? null : refusal;
     const cutFrom = clock.now();
     if (failure === null) startWatch();
     if (failure === null) this.store.faultBegan(record, takesDown(holds));
@@ -299,18 +301,17 @@ export class RunningNemesis implements AsyncDisposable {
     this.open.set(id, { record: measured, holds });
     if (hasWaitingClients) await this.sendWaitingRequests(id);
     this.store.faultEnds(id);
+    const endingFrom = clock.now();
     const isUndone = await this.undo(admitted);
+    const times = { startedAt, cutFrom, cutUntil, endingFrom, endedAt: clock.now() };
+    endHit();
     measured = { ...measured, ...this.failovers.finish(id) };
     if (isUndone && failure === null && fault.effectAfterEnd && !this.options.signal.aborted)
       measured = {
         ...measured,
         ...(await this.measure(fault, fault.effectAfterEnd.bind(fault), isInterleaved(admitted))),
       };
-    const { procedure } = kind;
-    const span = procedure
-      ? { from: startedAt, until: procedure.works === 'at-begin' ? cutFrom : clock.now() }
-      : (groups || holds === 'process') && { from: cutFrom, until: cutUntil };
-    if (span && measured.tookEffect) this.spans.push({ ...span, kind: name, isProcedure: procedure !== undefined });
+    if (measured.tookEffect) this.timelines.push({ ...times, kind, isBreak: !!groups || holds === 'process' });
     if (!isUndone) return false;
     const releasedAt = this.inForceUntil.get(id);
     const recovers = changesNodes(holds) && !fault.restartsAtEnd && releasedAt !== undefined;
@@ -368,8 +369,9 @@ export class RunningNemesis implements AsyncDisposable {
    * so it gets its whole time again afterwards.
    */
   private async undo(admitted: AdmittedFault): Promise<boolean> {
-    const { fault, planned } = admitted;
+    const { fault, planned, kind } = admitted;
     const { clock, cluster } = this.options;
+    const isChange = changesTopology(kind.procedure);
     const deadlineMs = endDeadlineMs(cluster, fault.restartsAtEnd || 1);
     this.inForceUntil.set(planned.id, clock.now());
     for (;;) {
@@ -378,10 +380,9 @@ export class RunningNemesis implements AsyncDisposable {
         await this.within(deadlineMs, 'end', () => fault.end(), isInterleaved(admitted));
         return true;
       } catch (error) {
-        const { changesTopology } = faultKind(planned.kind, this.options.ownKinds);
-        const mayRepeat = changesTopology ? !this.signal.aborted : isNotReady(error);
+        const mayRepeat = isChange ? !this.signal.aborted : isNotReady(error);
         if (!mayRepeat || !this.wasDisturbed(planned.id, since)) {
-          if (changesTopology) this.leavePending(fault, planned, deadlineMs);
+          if (isChange) this.leavePending(fault, planned, deadlineMs);
           else this.blame(nameOf(planned, fault.targets), error as Error);
           return false;
         }

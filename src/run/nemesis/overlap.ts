@@ -9,31 +9,38 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import type { Fault, FaultKind, ScheduledFault } from '../../fault/fault.ts';
-import { isStructural } from '../../fault/procedure.ts';
+import { changesTopology, isStructural } from '../../fault/procedure.ts';
 import { nameFault } from '../../history/event.ts';
 
-export interface ActiveFault extends Pick<FaultKind, 'procedure'>, Pick<Fault, 'reserved'> {
+export interface ActiveFault extends Pick<FaultKind, 'procedure' | 'forgets' | 'needs'>, Pick<Fault, 'reserved'> {
   readonly planned: ScheduledFault;
   readonly holds: FaultKind['holds'];
   /** Empty for a fault that changes no node itself. */
   readonly nodes: readonly NodeName[];
 }
 
+type Candidate = Omit<ActiveFault, 'nodes'>;
+
 /** An active fault that must be over before the other one begins; undefined when there is none. */
-export function inTheWay(
-  { planned, holds, procedure }: Pick<ActiveFault, 'planned' | 'holds' | 'procedure'>,
-  active: readonly ActiveFault[],
-): ActiveFault | undefined {
+export function inTheWay(next: Candidate, active: readonly ActiveFault[]): ActiveFault | undefined {
+  const { planned, holds, procedure } = next;
   return active.find(
     other =>
       planned.alone === true ||
       other.planned.alone === true ||
       (holds === 'shards' && other.holds === 'shards') ||
-      (isStructural(procedure) && isStructural(other.procedure)) ||
+      endangers(next, other) ||
+      endangers(other, next) ||
       (other.planned.endMs <= planned.beginMs &&
         sortOf(other.holds) === sortOf(holds) &&
         !(planned.interleaves && other.procedure && !procedure)),
   );
+}
+
+/** Whether the fault can destroy a correct cluster during the other one's procedure. */
+function endangers({ planned, procedure, forgets, needs }: Candidate, other: Candidate): boolean {
+  if (isStructural(procedure) && isStructural(other.procedure)) return true;
+  return changesTopology(other.procedure) && (forgets === 'disk' || !!needs?.(planned.parameters).includes('upgrade'));
 }
 
 /** `fault #3 (kill n2)` */

@@ -4,8 +4,6 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
-import type { FaultKind, ScheduledFault } from '../../fault/fault.ts';
-import { faultKind } from '../../fault/kinds/catalogue.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import { deadlines } from './heal.ts';
 
@@ -16,16 +14,6 @@ export interface PendingChange {
   readonly targets: readonly NodeName[];
   /** Repeats the change, and ends its fault. Rejects by a deadline. */
   readonly settle: () => Promise<void>;
-}
-
-/** Whether two faults can destroy a correct cluster if they overlap. */
-export function conflicts(pair: readonly [ScheduledFault, ScheduledFault], ownKinds?: readonly FaultKind[]): boolean {
-  const changes = ({ kind }: ScheduledFault): boolean => faultKind(kind, ownKinds).changesTopology === true;
-  const endangers = (planned: ScheduledFault): boolean => {
-    const { forgets, needs } = faultKind(planned.kind, ownKinds);
-    return changes(planned) || forgets === 'disk' || needs(planned.parameters).includes('upgrade');
-  };
-  return pair.some(changes) && pair.every(endangers);
 }
 
 /** For a cluster that is otherwise healed. Returns a sentence for each change that stays pending. Never rejects. */

@@ -59,6 +59,7 @@ export class StoreWatch implements StoreView {
   private readonly electionListeners = new Set<(node: NodeName) => void>();
   private readonly servedListeners = new Set<(served: Served) => void>();
   private readonly latestKeys: Key[] = [];
+  private readonly hits: { readonly nodes: readonly NodeName[]; readonly until: Nanos }[] = [];
   private hadFault = false;
 
   constructor(options: WatchOptions) {
@@ -131,9 +132,18 @@ export class StoreWatch implements StoreView {
     for (const listener of this.electionListeners) listener(node);
   }
 
-  /** An election may be over before the fault is known to be in force. */
-  faultBegins(): void {
+  /** An election may be over before the fault is known to be in force. Call the result when the fault has been undone. */
+  faultBegins({ targets = [], groups = [] }: Partial<FaultRecord> = {}, takesDown = false): () => void {
     this.hadFault = true;
+    const divided = [...new Set(groups.flat())];
+    const majority = groups.filter(side => 2 * side.length > divided.length).flat();
+    const hit = { nodes: takesDown ? targets : divided.filter(node => !majority.includes(node)), until: Infinity };
+    this.hits.push(hit);
+    return () => void (hit.until = this.options.clock.now());
+  }
+
+  wasHit(node: NodeName, since: Nanos): boolean {
+    return this.hits.some(({ nodes, until }) => until >= since && nodes.includes(node));
   }
 
   faultBegan({ id, targets, groups }: FaultRecord, takesDown: boolean): void {

@@ -2,10 +2,10 @@
 import { enumerate } from '../../base/text.ts';
 import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
-import { endingOf } from '../endings.ts';
+import { comparesReplicas, endingOf } from '../endings.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { OwnCopies, type UnreadCopy } from '../own-copies.ts';
-import { readBack } from '../read-back.ts';
+import { type ReadBack, readBack } from '../read-back.ts';
 import { readUntilAgreed } from '../read-until-agreed.ts';
 import { threadsPerNode } from '../send-all.ts';
 import type { Healed } from './heal.ts';
@@ -30,7 +30,10 @@ export async function finalReads(started: StartedRun, inputs: Inputs): Promise<F
   const { healed, settled } = inputs;
   const { recovery } = healed;
   const run = { ...started, signal: recovery.signal };
-  if (settled.isSkipped) return { agreed: false, facts: trafficOf(run) };
+  if (settled.isSkipped) {
+    await readSettledNodes(run, inputs);
+    return { agreed: false, facts: trafficOf(run) };
+  }
 
   const ownCopies = new OwnCopies({
     open: run.open,
@@ -46,13 +49,26 @@ export async function finalReads(started: StartedRun, inputs: Inputs): Promise<F
   return { agreed, facts: { ...unread, ...trafficOf(run) } };
 }
 
-async function readEveryNode(
-  run: StartedRun,
-  { data, workload, healed }: Inputs,
-  ownCopies: OwnCopies,
-): Promise<{ readonly isMet: boolean }> {
-  const { recovery } = healed;
-  const { keys, nextProcess } = await readBack(
+/**
+ * A pending change may keep nodes from responding or agreeing. So the first reads are ordinary ones, and final reads follow only if
+ * those agree. A write that an eventually consistent store lacks may still arrive from the changing node.
+ */
+async function readSettledNodes(whole: StartedRun, inputs: Inputs): Promise<void> {
+  const { settledNodes: nodes = [], recovery } = inputs.healed;
+  if (nodes.length === 0 || whole.signal.aborted || whole.plan.isEventual || !comparesReplicas(whole.workload)) return;
+  const run = { ...whole, plan: { ...whole.plan, nodes } };
+  const { keys, nextProcess } = await readKeysBack(run, inputs);
+  const reading = { ...run, keys, firstProcess: nextProcess };
+  if ((await readUntilAgreed({ ...reading, isTrial: true })) !== 'agreed') return;
+  const accounts = inputs.workload?.accounts ?? null;
+  await recovery.until('final-reads', async () => {
+    const end = await readUntilAgreed({ ...reading, firstProcess: run.activity.nextProcess, accounts, recovery });
+    return { isMet: end === 'agreed' };
+  });
+}
+
+function readKeysBack(run: StartedRun, { data, workload, healed: { recovery } }: Inputs): Promise<ReadBack> {
+  return readBack(
     { ...run, recovery },
     {
       keys: workload?.keys ?? [],
@@ -61,6 +77,16 @@ async function readEveryNode(
       nextProcess: workload?.nextProcess ?? data.nextProcess,
     },
   );
+}
+
+async function readEveryNode(
+  run: StartedRun,
+  inputs: Inputs,
+  ownCopies: OwnCopies,
+): Promise<{ readonly isMet: boolean }> {
+  const { workload, healed } = inputs;
+  const { recovery } = healed;
+  const { keys, nextProcess } = await readKeysBack(run, inputs);
   const damaged = damagedIn(run);
   const { nodes } = run.plan;
   const end = await readUntilAgreed({

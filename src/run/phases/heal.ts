@@ -1,5 +1,6 @@
 /** Heal: undoes every fault, and lets the remaining spares join. One run does this for all of a mix. The recovery of each begins then. */
 import { formatDurationMs } from '../../base/duration.ts';
+import type { NodeName } from '../../base/names.ts';
 import { heldFunctions } from '../../fault/kinds/hold.ts';
 import type { RunFacts } from '../facts.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
@@ -15,8 +16,8 @@ export interface Healing extends PhaseResult {
   readonly isHealed: boolean;
   /** Describes each node that did not. */
   readonly notReady: readonly string[];
-  /** Set if nothing is left but a pending change of members. Some node must still accept a write. */
-  readonly isOnlyUnsettled?: boolean;
+  /** Set if nothing is left but a pending change: the nodes that it does not concern. The run can then fail, but not pass. */
+  readonly settledNodes?: readonly NodeName[];
   readonly backoffMs: number;
 }
 
@@ -73,11 +74,12 @@ async function healCluster(run: StartedRun, nemesis: RunningNemesis): Promise<Re
   const hasRecovered = errors.length === 0 && notReady.length === 0;
   const backoffMs = hasRecovered ? await awaitRetransmissions(run) : 0;
   const unsettled = hasRecovered && nemesis.unsettled.length === 0 ? await joinSpares(run) : nemesis.unsettled;
+  const changing = [...nemesis.affectedNodes(), ...(run.open.cluster.spares?.pending.keys() ?? [])];
+  const settledNodes = run.plan.nodes.filter(node => !changing.includes(node));
   return {
     errors: [...errors],
     notReady: [...notReady, ...unsettled],
-    // A shard that is halfway may reject the one key that a probe writes.
-    isOnlyUnsettled: hasRecovered && unsettled.length > 0 && !nemesis.isMovingShards(),
+    ...(hasRecovered && unsettled.length > 0 && { settledNodes }),
     skipped: [...nemesis.skipped],
     unended: nemesis.unended(),
     backoffMs,

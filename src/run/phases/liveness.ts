@@ -15,7 +15,7 @@ import { passedOn } from '../rehearsal/passed.ts';
 import { type FailedProbe, hasPassed, whyUnfounded } from '../rehearsal/unfounded.ts';
 import { isAskedFor, shapesFor } from '../liveness/cuts.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
-import { probeKeys, writeNewKeys } from '../liveness/probe-keys.ts';
+import { mayAcceptSomeKey, probeKeys, writeNewKeys } from '../liveness/probe-keys.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import {
   excusesPauses,
@@ -152,14 +152,14 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
   const { rehearsal, workload, healed, reads } = inputs;
   if (workload === null || run.signal.aborted) return null;
   const { plan, recorder } = run;
-  const { isHealed, isOnlyUnsettled = false, recovery } = healed;
+  const { isHealed, settledNodes, recovery } = healed;
   const { agreed } = reads;
   const readFunctions = readFunctionsOf(run.workload, workload.keys);
   const context = { ...run, generator: workload.generator, readFunctions, agreed, recovery, asker, rehearsal };
   const probed = await probeStore({
     mode: plan.liveness,
     isHealed,
-    isOnlyUnsettled,
+    ...(settledNodes && { mayAcceptOtherKeys: probing => mayAcceptSomeKey(run, probing) }),
     readFunctions,
     recorder,
     async prepare() {

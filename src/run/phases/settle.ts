@@ -14,7 +14,7 @@ import type { Healed } from './heal.ts';
 import type { StartedRun } from './phase.ts';
 
 export interface Settled {
-  /** Set if the run was aborted or could not be healed. It then has no final reads either. */
+  /** Set if the run was aborted or could not be healed. Only a pending change then allows final reads. */
   readonly isSkipped: boolean;
   /** Why the cluster had not recovered by the deadline; null if it had. */
   readonly missing: string | null;

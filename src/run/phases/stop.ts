@@ -90,7 +90,8 @@ async function closingNotes(run: StartedRun, { faults, healed }: Inputs): Promis
     await damageNotes(run),
     open.cluster.power?.limits?.() ?? [],
   ].flat();
-  if (!healed.isHealed) notes.push('there were no final reads, because not everything could be healed');
+  if (!healed.isHealed && !healed.settledNodes)
+    notes.push('there were no final reads, because not everything could be healed');
   return notes;
 }
 

@@ -113,3 +113,61 @@ test('an overlap that was only planned is not counted', async () => {
   expect(stakes.procedures).toEqual([{ kind: 'replace-member', count: 2, overlapped: 0 }]);
   expect(stakesInWords(stakes)).toContain('replace-member 0 of 2');
 });
+
+test.each([
+  [300, 1],
+  [9_000, 0],
+  [20_200, 1],
+])('a kill at %i ms overlaps %i replacements that rest from 1 s to 20 s', async (beginMs, overlapped) => {
+  const kill = fault({ target: 'n1', beginMs, endMs: beginMs + 300, interleaves });
+  const { nemesis } = await played([{ ...replace, target: 'n2', endMs: 20_000 }, kill], ['remove member', 'replicate']);
+  expect(nemesis.stakes.procedures).toEqual([{ kind: 'replace-member', count: 1, overlapped }]);
+});
+
+/** n1 leads until the other fault deposes it. A command that works hands over 50 ms later. */
+async function transferDuring(other, { works, endMs }) {
+  const cluster = everything();
+  cluster.capabilities = new Set([...cluster.capabilities, 'transfer-leadership']);
+  let leader = 'n1';
+  const transfer = fault({ kind: 'transfer-leadership', target: 'primaries', endMs, interleaves });
+  const schedule = [transfer, { ...other, id: 2, beginMs: 110, endMs: endMs + 25, interleaves }];
+  const run = stage(schedule, { cluster, slackMs: Infinity, primaries: async () => [leader] });
+  cluster.maintenance.run = async (_node, _task, { successor }) => {
+    if (works) run.clock.schedule(50, () => (leader = successor));
+    return 'done';
+  };
+  if (other.target === 'n1') run.clock.schedule(120, () => (leader = 'n2'));
+  await run.clock.until(60_000);
+  await healed(run);
+  return run.records.findLast(({ id }) => id === 1);
+}
+
+test.each([fault, isolate])('a change of leader by another fault is no transfer, but a later one is', async hit => {
+  for (const endMs of [200, 1_500]) {
+    expect(await transferDuring(hit({ target: 'n1' }), { works: false, endMs })).toMatchObject({ tookEffect: false });
+    const { evidence } = await transferDuring(hit({ target: 'n1' }), { works: true, endMs });
+    expect(evidence).toMatch(/first from n[23]/);
+    const beside = await transferDuring(hit({ target: 'n3' }), { works: true, endMs });
+    expect(beside.evidence).toContain('first from n1');
+  }
+});
+
+test.each(['members', 'shards'])('a custom change of %s stays pending, and holds back a wipe', async changes => {
+  let isStuck = true;
+  const own = {
+    ...{ name: 'rebalance', summary: '', holds: 'tasks', forgets: 'nothing' },
+    procedure: { changes, works: 'throughout' },
+    prepare: () => ({
+      ...{ description: '', targets: [], begin: async () => undefined },
+      effect: async () => ({ tookEffect: true, evidence: '' }),
+      end: () => (isStuck ? Promise.reject(new Error('timeout')) : Promise.resolve()),
+    }),
+  };
+  const schedule = [fault({ kind: 'rebalance' }), fault({ id: 2, kind: 'wipe', beginMs: 300, endMs: 5_000 })];
+  const run = stage(schedule, { cluster: everything(), ownKinds: [own] });
+  await run.clock.until(10_000);
+  expect([run.open(), run.nemesis.skipped.map(({ id }) => id)]).toEqual([[1], [2]]);
+  isStuck = false;
+  await healed(run);
+  expect([run.open(), run.nemesis.errors, run.nemesis.unsettled]).toEqual([[], [], []]);
+});
