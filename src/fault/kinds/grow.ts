@@ -19,7 +19,6 @@ export const grow: FaultKind = {
   holds: 'process',
   forgets: 'nothing',
   addsMember: true,
-  changesTopology: true,
   needsFreshCluster: true,
   needs: () => ['members', 'spares'],
   contradiction: ({ target }) => (target === 'one' ? null : 'grow adds the next spare, so its target must be one'),

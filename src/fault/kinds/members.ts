@@ -24,7 +24,6 @@ export const replaceMember: FaultKind = {
   procedure: { changes: 'members', works: 'at-both-ends' },
   holds: 'disk',
   forgets: 'disk',
-  changesTopology: true,
   needsFreshCluster: true,
   needs: () => ['kill', 'members'],
   impossible: ({ target }, nodeCount, tolerates) => {

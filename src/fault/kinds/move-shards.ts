@@ -20,7 +20,6 @@ export const moveShards: FaultKind = {
   procedure: { changes: 'shards', works: 'throughout' },
   holds: 'shards',
   forgets: 'nothing',
-  changesTopology: true,
   needsFreshCluster: true,
   runsUserCommands: true,
   defaultTarget: () => 'all',
