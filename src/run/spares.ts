@@ -16,7 +16,13 @@ export async function joinSpares({
   clock,
   signal,
 }: Pick<Stage, 'open' | 'clock' | 'signal'>): Promise<readonly string[]> {
-  const { spares } = cluster;
+  const { spares, membership } = cluster;
+  try {
+    const limit = { clock, signal, deadlineMs: endDeadlineMs(cluster, 2), what: 'a late removal' };
+    if (membership?.settle) await withDeadline(limit, async () => await membership.settle?.());
+  } catch (error) {
+    return signal.aborted ? [] : [stillPending('the return of a node that was removed late', error as Error)];
+  }
   for (const node of spares?.pending.keys() ?? []) {
     const limit = { clock, signal, deadlineMs: endDeadlineMs(cluster, 2), what: `the joining of ${node}` };
     try {

@@ -160,6 +160,8 @@ export interface Network {
    * messages go through the harness itself, where there is nothing to measure.
    */
   probe?(links: readonly Link[]): Promise<readonly boolean[]>;
+  /** Whether any rule may be in force. Omitted where members cannot change. */
+  hasRules?(): boolean;
 }
 
 /** The TCP connections that nodes have accepted from clients. */
@@ -323,6 +325,12 @@ export interface MemberControl {
   add(node: NodeName): Promise<void>;
   /** The node, which runs, gets the replicas that it lacks, and all members list it. Rejects with `NODE_NOT_READY` when they do not catch up. */
   replicate(node: NodeName): Promise<void>;
+  /** Whether a request to remove the node had an unknown outcome. */
+  mayBeRemovedLate?(node: NodeName): boolean;
+  /** Whether such a request explains the exit of the node. Rejects while the members cannot tell. */
+  wasRemovedLate?(node: NodeName): Promise<boolean>;
+  /** Resolves when the nodes that such requests have removed are members again. */
+  settle?(): Promise<void>;
 }
 
 /** Backups of the store, of which the last one is kept. The deadlines are for the store's own commands. */

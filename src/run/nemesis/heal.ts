@@ -165,7 +165,8 @@ async function startAgain(node: NodeName, options: HealOptions, { errors, notRea
     const start = within(options, endDeadlineMs(options.cluster), `start of ${node}`);
     await start(() => (status === 'paused' ? processes.resume(node) : processes.start(node)));
     const after = await ask(() => awaitStatus({ clock: options.clock, inspect }, now => now !== status));
-    if (isStoppedByDamage(after)) return true;
+    // An absent node is started when its change is settled.
+    if (isStoppedByDamage(after) || after.isAbsent) return true;
     if (after.status !== 'running') errors.push(unhealed(node, after.status));
     return after.status === 'running';
   } catch (error) {

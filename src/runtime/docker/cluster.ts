@@ -158,10 +158,10 @@ export class DockerCluster implements Cluster {
     this.containers = [...parts.nodes.map(({ node }) => node), ...parts.support].map(({ name }) => name);
     const direct = directNetwork(launched, clock);
     const network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
-    this.network = launched.relay?.addedTo(network) ?? network;
     this.connections = direct;
     const supervisor = new Supervisor(clock, options.onProgress);
     this.supervisor = supervisor;
+    this.network = supervisor.network(launched.relay?.addedTo(network) ?? network);
     this.crashed = supervisor.crashed;
     void overlay?.lost.then(sentence => supervisor.reportCrash(sentence));
     for (const node of parts.nodes)
@@ -181,7 +181,7 @@ export class DockerCluster implements Cluster {
     this.stalls = stallControl(name => dataOf(name).disks);
     this.power = powerControl(dataOf, name => shellOf(find(name)), direct);
     this.versions = supervisor.versions(versionControl(find));
-    if (options.membership) this.membership = supervisor.membership(options.membership(this));
+    if (options.membership) this.membership = supervisor.membership(options.membership(this), this);
     if (this.membership && options.spares?.length) {
       const { membership, processes } = this;
       this.spares = supervisor.spares(options.spares, { membership, processes });

@@ -10,8 +10,9 @@ import { cut } from '../../base/text.ts';
 import { type Clock, nanosPerMs, repeatUntil, sleep, withDeadline } from '../../base/time.ts';
 import { turns } from '../../base/turns.ts';
 import type { OrderlyExit, ProcessState } from '../cluster.ts';
-import { type Death, lastWordsOf } from '../crashes/crash.ts';
+import { type Death, lastWordsOf, readCrash } from '../crashes/crash.ts';
 import { orderlyCodeOf } from '../crashes/orderly.ts';
+import { crashIn } from '../crashes/recent-output.ts';
 import type { Exit, NodeDriver, Readiness } from './driver.ts';
 import { uncaughtIn } from './uncaught.ts';
 
@@ -24,6 +25,10 @@ export interface Supervision {
   /** False while the cluster is set up. */
   readonly isUnderTest: () => boolean;
   readonly allowsExit: (exit: Omit<OrderlyExit, 'sincePauseMs'>) => boolean;
+  /** Whether a fault of the network or of a member may have kept the node from reaching the members. */
+  readonly mayBeCutOff: (node: NodeName) => boolean;
+  /** See `LateRemovals.takeExit`. */
+  readonly awaitsMembers: (node: NodeName, otherwise: () => void) => boolean;
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
 }
@@ -69,8 +74,11 @@ export class SupervisedNode {
   /**
    * A node that is `leaving` may have been removed, and may exit. One that is `outside` is never started, because without its data
    * it would return under its old identity. One that is `joining` may give up when it cannot reach the members.
+   * No standing excuses a panic or a signal.
    */
   standing: 'member' | 'leaving' | 'outside' | 'joining' = 'member';
+  /** A spare that is joining may give up even without a fault: the members may not know of it yet. */
+  isSpare = false;
   private readonly driver: NodeDriver;
   private readonly supervision: Supervision;
   private readonly inTurn = turns();
@@ -80,6 +88,7 @@ export class SupervisedNode {
   /** Null until the node has been ready. */
   private slowestStartMs: number | null = null;
   private hasRun = false;
+  private wasRestarted = false;
   private pausedAs: 'all' | 'main' | null = null;
   private resumedAt: Nanos = -Infinity;
   /** Set while a sign of a crash waits to be checked. */
@@ -163,6 +172,14 @@ export class SupervisedNode {
 
   get sincePauseMs(): number {
     return this.pausedAs ? 0 : (this.supervision.clock.now() - this.resumedAt) / nanosPerMs;
+  }
+
+  /** Since it was last paused, or killed and not ready again. */
+  get sinceOutageMs(): number {
+    const { isOver, isKilled, readyAt } = this.life;
+    if (isOver || isKilled || readyAt === undefined || this.excuses.size > 0) return 0;
+    const sinceRestartMs = this.wasRestarted ? (this.supervision.clock.now() - readyAt) / nanosPerMs : Infinity;
+    return Math.min(this.sincePauseMs, sinceRestartMs);
   }
 
   /** Responds at once, even during another action. */
@@ -249,13 +266,13 @@ export class SupervisedNode {
   private noteSignOfCrash(): void {
     if (this.cancelCheck) return;
     const { isKilled, isOver, readyAt } = this.life;
-    const isExcused = isKilled || isOver || readyAt === undefined || this.isDamaged || this.mayExit;
+    const isExcused = isKilled || isOver || readyAt === undefined || this.isDamaged || this.excuses.size > 0;
     if (isExcused) this.driver.output?.skip();
     else this.cancelCheck = this.supervision.clock.schedule(reportMs, () => void this.checkChildren());
   }
 
-  private get mayExit(): boolean {
-    return this.standing === 'leaving' || this.standing === 'outside' || this.excuses.size > 0;
+  private get mayBeRemoved(): boolean {
+    return this.standing === 'leaving' || this.standing === 'outside';
   }
 
   private get awaitsAdoption(): boolean {
@@ -265,11 +282,12 @@ export class SupervisedNode {
   private async launchNow(signal?: AbortSignal): Promise<void> {
     const life: Life = { isKilled: false, isOver: true, followsExit: this.life.isDeclared === true };
     this.life = life;
+    this.wasRestarted = this.hasRun;
     if (this.hasRun) this.supervision.onRestart?.();
     const launched = await this.driver.launch(signal).catch(async (error: unknown) => {
       // At the first start, that is a mistake in the setup.
       if (this.hasRun && this.driver.earlyExit) await this.classify(life, this.driver.earlyExit);
-      if (!life.isDeclared) throw error;
+      if (!life.isDeclared && !(this.mayBeRemoved && life.ending)) throw error;
     });
     if (!launched) return;
     this.hasRun = true;
@@ -289,7 +307,9 @@ export class SupervisedNode {
     const death = { ...exit, lines: wasKilled ? [] : (this.driver.output?.lines() ?? []) };
     const orderly = wasKilled ? undefined : orderlyCodeOf(death);
     const isStarting = life.readyAt === undefined && !life.followsExit;
-    if (wasKilled || this.isDamaged || this.mayExit || (await exit.isExcused)) {
+    const hasLeft = this.mayBeRemoved && !isPanicOrSignal(death);
+    const givesUp = this.isSpare && orderly !== undefined;
+    if (wasKilled || this.isDamaged || this.excuses.size > 0 || hasLeft || givesUp || (await exit.isExcused)) {
       // If no replacement comes, the node stays dead, and the start that heals it reports why.
       if (this.driver.restartsItself) this.inTurn(() => this.adoptAfter(life)).catch(() => undefined);
     } else if (orderly !== undefined && allowsExit({ node: this.name, code: orderly, isStarting })) {
@@ -307,11 +327,26 @@ export class SupervisedNode {
       this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
         if (!closing.aborted) onCrash(error.message, death);
       });
-    } else if (this.standing !== 'joining' || orderly === undefined)
-      onCrash(sentence, death, { node: this.name, begin: () => this.inTurn(() => this.recoverAfter(life)) });
+    } else {
+      const recovery = { node: this.name, begin: () => this.inTurn(() => this.recoverAfter(life)) };
+      const blame = (): void => onCrash(sentence, death, recovery);
+      if (orderly === undefined) blame();
+      else this.judgeOrderlyExit(blame);
+    }
     life.ending = sentence;
     // The replacement writes to the same log.
     if (this.driver.restartsItself) this.driver.output?.clear();
+  }
+
+  private judgeOrderlyExit(blame: () => void): void {
+    const { standing, name, supervision } = this;
+    const isExcused = standing === 'joining' && supervision.mayBeCutOff(name);
+    const asUsual = (): void => {
+      this.standing = standing;
+      if (!isExcused) blame();
+    };
+    if (supervision.awaitsMembers(name, asUsual)) this.standing = 'leaving';
+    else asUsual();
   }
 
   /** False if the node was killed or started after this process had ended. */
@@ -383,7 +418,7 @@ export class SupervisedNode {
       if (isLate() && readiness.unblock?.()) missing = await wait(deadlineMs);
       if (isLate()) await this.checkUncaught();
     }
-    if (life.isDeclared) return;
+    if (life.isDeclared || this.mayBeRemoved) return;
     if (life.restartsAfter !== undefined) return await this.restartAfter(life, signal);
     if (missing === null) {
       life.readyAt = clock.now();
@@ -403,7 +438,7 @@ export class SupervisedNode {
   /** For a node that has missed its deadline. At its first start, an exception is a mistake in the setup. */
   private async checkUncaught(): Promise<void> {
     const { life, driver, supervision } = this;
-    const isExcused = this.slowestStartMs === null || life.isKilled || this.mayExit;
+    const isExcused = this.slowestStartMs === null || life.isKilled || this.mayBeRemoved || this.excuses.size > 0;
     const uncaught = isExcused ? null : uncaughtIn(driver.output?.lines() ?? []);
     if (!uncaught) return;
     if ((await driver.wasTrapped?.().catch(() => true)) || life.isOver || supervision.closing.aborted) return;
@@ -416,4 +451,9 @@ export class SupervisedNode {
       (error: Error) => error.message || error.name,
     );
   }
+}
+
+/** A removed node may log an error with a trace as it exits, which is neither. */
+function isPanicOrSignal(death: Death): boolean {
+  return readCrash(death, []).exit !== `code ${death.code}` || crashIn(death.lines ?? []) !== null;
 }

@@ -5,14 +5,16 @@
  * changes or depends on the state of a node is passed through the method of its name, which adds the bookkeeping.
  */
 import { present } from '../../base/assert.ts';
+import { OrdealError } from '../../base/errors.ts';
 import { crashKey } from '../../base/fingerprint.ts';
-import type { NodeName } from '../../base/names.ts';
-import type { Clock } from '../../base/time.ts';
+import type { Nanos, NodeName } from '../../base/names.ts';
+import { type Clock, nanosPerMs } from '../../base/time.ts';
 import { turns } from '../../base/turns.ts';
 import type {
   DiskControl,
   ExitPolicy,
   MemberControl,
+  Network,
   ProcessControl,
   ResourceControl,
   VersionControl,
@@ -22,7 +24,11 @@ import { orderlyCodeOf } from '../crashes/orderly.ts';
 import { type SpareControl, spareControl } from '../spares.ts';
 import type { DamageControl } from '../storage.ts';
 import type { NodeDriver } from './driver.ts';
+import { type Controls, LateRemovals } from './late-removals.ts';
 import { SupervisedNode, type Supervision } from './supervised-node.ts';
+
+/** So long after a fault has ended, a newcomer may still give up because of it. */
+const aftermathMs = 10_000;
 
 export class Supervisor {
   readonly processes: ProcessControl = {
@@ -49,6 +55,9 @@ export class Supervisor {
   private readonly closing = new AbortController();
   private readonly supervision: Supervision;
   private restarts = 0;
+  private lateRemovals: LateRemovals | undefined;
+  /** Infinity while the network has rules. */
+  private healedAt: Nanos = -Infinity;
   /** One for each run of a mix, and each must hear of a crash. */
   private readonly survivors = new Map<
     (fingerprint: Crash['fingerprint'], node: NodeName) => boolean,
@@ -83,6 +92,12 @@ export class Supervisor {
       onLate,
       onRestart: () => this.restarts++,
       isUnderTest: () => this.survivors.size > 0,
+      mayBeCutOff: name => {
+        const others = [...this.nodes.values()].filter(node => node.name !== name && node.standing === 'member');
+        const sinceMs = [(clock.now() - this.healedAt) / nanosPerMs, ...others.map(node => node.sinceOutageMs)];
+        return Math.min(this.node(name).sincePauseMs, ...sinceMs) < aftermathMs;
+      },
+      awaitsMembers: (name, otherwise) => this.lateRemovals?.takeExit(name, otherwise) === true,
       allowsExit: exit => {
         const sincePauseMs = Math.min(...Array.from(this.nodes.values(), node => node.sincePauseMs));
         return this.exitPolicies.map(({ allows }) => allows({ ...exit, sincePauseMs })).includes(true);
@@ -112,6 +127,7 @@ export class Supervisor {
   async crashes(): Promise<readonly Crash[]> {
     const isOver = (): boolean =>
       this.exitPolicies.every(({ signal }) => signal.aborted) || [...this.seen.values()].some(each => !each.restarts);
+    await this.lateRemovals?.decided();
     await Promise.all(Array.from(this.nodes.values(), node => node.checkStaysUp(isOver)));
     await Promise.all(Array.from(this.nodes.values(), node => node.checkChildren()));
     return [...this.seen.values()];
@@ -190,8 +206,34 @@ export class Supervisor {
     };
   }
 
+  network(control: Network): Network {
+    return {
+      apply: async rules => {
+        if (rules.length > 0) this.healedAt = Infinity;
+        await control.apply(rules);
+        if (rules.length > 0) this.healedAt = Infinity;
+        else if (this.healedAt === Infinity) this.healedAt = this.supervision.clock.now();
+      },
+      counters: link => control.counters(link),
+      ...(control.probe && { probe: control.probe.bind(control) }),
+      hasRules: () => this.healedAt === Infinity,
+    };
+  }
+
+  membership(control: MemberControl, { processes, disks }: Omit<Controls, 'membership'>): MemberControl {
+    const membership = this.withStanding(control);
+    const late = new LateRemovals({ membership, processes, disks });
+    this.lateRemovals = late;
+    return {
+      ...membership,
+      settle: () => late.settle(),
+      remove: name => late.settle().then(() => membership.remove(name)),
+      add: name => late.settle().then(() => membership.add(name)),
+    };
+  }
+
   /** See `SupervisedNode.standing`. */
-  membership(control: MemberControl): MemberControl {
+  private withStanding(control: MemberControl): MemberControl {
     return {
       ...control,
       remove: async name => {
@@ -205,6 +247,8 @@ export class Supervisor {
       },
       replicate: async name => {
         await control.replicate(name);
+        if ((await this.node(name).inspect()).status === 'dead')
+          throw new OrdealError(`${name} was added, but does not run`, { code: 'NODE_NOT_READY' });
         this.node(name).standing = 'member';
       },
     };
@@ -223,9 +267,9 @@ export class Supervisor {
       ...spares,
       join: async name => {
         if (!spares.pending.has(name)) return;
-        this.node(name).excuse('spare', true);
+        this.node(name).isSpare = true;
         await spares.join(name);
-        this.node(name).excuse('spare', false);
+        this.node(name).isSpare = false;
       },
     };
   }

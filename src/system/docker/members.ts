@@ -77,6 +77,8 @@ export function membersOf(
         remove: node => of(node).remove(node),
         add: node => of(node).add(node),
         replicate: node => of(node).replicate(node),
+        mayBeRemovedLate: node => controls.some(each => each?.mayBeRemovedLate?.(node)),
+        wasRemovedLate: async node => (await of(node).wasRemovedLate?.(node)) === true,
       };
     },
   };

@@ -8,7 +8,8 @@
  * How it can mislead: a member list is one node's view, and so is a response. An isolated leader may list a change that is lost
  * later, and a stale node may miss one. So a change is complete only when all remaining members list it.
  *
- * In some stores, only the leader prints a list. Its list then counts once it has stood for so long that a successor would have objected.
+ * In some stores, only the leader prints a list. Its list then counts once it has stood for so long that a successor would have
+ * objected: with the network whole, every other member running, and no other list from the node that the change is about.
  */
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
@@ -16,7 +17,7 @@ import type { NodeName } from '../../base/names.ts';
 import { nanosPerMs, repeatUntil, withDeadline } from '../../base/time.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { isStoppedByDamage } from '../../fault/node-state.ts';
-import type { MemberControl, ProcessControl } from '../../runtime/cluster.ts';
+import type { MemberControl, Network, ProcessControl } from '../../runtime/cluster.ts';
 import type { CommandControl } from '../../runtime/command-result.ts';
 import type { ContainerFiles } from '../../runtime/docker/container/container-files.ts';
 import type { NodeAddress } from '../../runtime/docker/spec.ts';
@@ -30,6 +31,7 @@ interface MemberOptions {
     readonly processes: Pick<ProcessControl, 'terminate' | 'inspect'>;
     readonly commands: Pick<CommandControl, 'run'>;
     readonly files: Pick<ContainerFiles, 'write'>;
+    readonly network: Pick<Network, 'hasRules'>;
     readonly readyDeadlineMs: number;
   };
   readonly context: (signal: AbortSignal) => ClusterContext<Settings>;
@@ -64,15 +66,28 @@ export function memberControl(options: MemberOptions): MemberControl {
   const replacements = new Map<NodeName, number>();
   const drained = new Set<NodeName>();
   const left = new Set<NodeName>(spares);
-  const seen = { hasSeveralLists: false };
+  /** The number of requests to remove each node whose outcome is unknown. */
+  const unanswered = new Map<NodeName, number>();
+  /** A late or repeated addition of these nodes can hide a late removal. */
+  const addedTwice = new Set<NodeName>();
+  const count = (node: NodeName, more: number): void => void unanswered.set(node, (unanswered.get(node) ?? 0) + more);
   const othersOf = (node: NodeName): Others =>
     others(
-      { ...options, seen },
+      options,
       node,
       [...left].filter(each => each !== node),
     );
-  const remove: Step<void> = (of, member) => membership.remove(of, member);
-  const add: Step<void> = async (of, member) => membership.add?.(of, member);
+  const remove: Step<void> = async (of, member) => {
+    count(member.name, 1);
+    await membership.remove(of, member);
+    count(member.name, -1);
+  };
+  const add: Step<void> = async (of, member) => {
+    const isRepeated = addedTwice.has(member.name) || !left.has(member.name);
+    addedTwice.add(member.name);
+    await membership.add?.(of, member);
+    if (!isRepeated) addedTwice.delete(member.name);
+  };
   return {
     has: node => othersOf(node).ask((of, member) => membership.has(of, member)),
     async remove(node) {
@@ -88,9 +103,9 @@ export function memberControl(options: MemberOptions): MemberControl {
     async add(node) {
       const { ask, absent } = othersOf(node);
       if (left.has(node)) {
-        const count = (replacements.get(node) ?? 0) + 1;
-        replacements.set(node, count);
-        const files = membership.joining?.({ ...present(pods.get(node)), absent }, count);
+        const times = (replacements.get(node) ?? 0) + 1;
+        replacements.set(node, times);
+        const files = membership.joining?.({ ...present(pods.get(node)), absent }, times);
         if (files) await cluster.files.write(node, files);
       }
       await ask(add);
@@ -105,6 +120,12 @@ export function memberControl(options: MemberOptions): MemberControl {
       });
       await agree({ isMember: true, change: add });
     },
+    mayBeRemovedLate: node => (unanswered.get(node) ?? 0) > 0,
+    async wasRemovedLate(node) {
+      const wasRemoved = addedTwice.has(node) || (await othersOf(node).isMissed());
+      if (wasRemoved) count(node, -1);
+      return wasRemoved;
+    },
   };
 }
 
@@ -115,13 +136,12 @@ interface Others {
   readonly ask: <T>(step: Step<T>, withinMs?: number) => Promise<T>;
   /** Repeats the change through those that do not list its result, until all do. Rejects with an objection. */
   readonly agree: (goal: { readonly isMember: boolean; readonly change: Step<void> }) => Promise<void>;
+  /** Whether any of them stops listing the node soon. Rejects unless all list it otherwise. */
+  readonly isMissed: () => Promise<boolean>;
 }
 
-/** `seen` lasts as long as the cluster. */
-type OthersOptions = MemberOptions & { readonly seen: { hasSeveralLists: boolean } };
-
-function others(options: OthersOptions, about: NodeName, absent: readonly NodeName[]): Others {
-  const { membership, cluster, context, pods, seen } = options;
+function others(options: MemberOptions, about: NodeName, absent: readonly NodeName[]): Others {
+  const { membership, cluster, context, pods } = options;
   const { answerMs = 2_000 } = membership;
   const { clock, nodes } = context(new AbortController().signal);
   const members = nodes.filter(node => node !== about && !absent.includes(node));
@@ -154,31 +174,42 @@ function others(options: OthersOptions, about: NodeName, absent: readonly NodeNa
       return { node, says, objection: `${node} did not list the members: ${(error as Error).message}` };
     }
   }
+  const viewsOf = (isMember: boolean): Promise<View[]> => Promise.all(members.map(node => viewOf(node, isMember)));
+  /** The node that the change is about may be the successor. */
+  const isUnopposed = async (views: readonly View[], isMember: boolean): Promise<boolean> =>
+    isSoleList(views) && !cluster.network.hasRules?.() && (await viewOf(about, isMember)).says !== 'differs';
+
+  const agree: Others['agree'] = async ({ isMember, change }) => {
+    let changedAt = clock.now();
+    let doubtedAt = changedAt;
+    const poll = async (): Promise<string | undefined> => {
+      const views = await viewsOf(isMember);
+      if (!(await isUnopposed(views, isMember))) doubtedAt = clock.now();
+      if (clock.now() - doubtedAt >= soleListMs * nanosPerMs) return undefined;
+      const objecting = views.filter(({ objection }) => objection !== undefined);
+      if (clock.now() - changedAt >= lagMs * nanosPerMs) {
+        await askInTurn(objecting, ({ node }) => askOne(node, change));
+        changedAt = clock.now();
+      }
+      return objecting[0]?.objection;
+    };
+    const objection = await repeatUntil({ ...limits, firstMs: 50 }, poll, each => each === undefined);
+    if (objection !== undefined) throw new Error(objection);
+  };
   return {
     absent,
+    agree,
     async ask(step, withinMs = limits.withinMs) {
       const askAll = () => askInTurn(members, node => askOne(node, step));
       const answer = await repeatUntil({ ...limits, withinMs }, askAll, last => last?.status === 'fulfilled');
       if (answer?.status === 'fulfilled') return answer.value;
       throw answer?.reason ?? new Error(`no other node can be queried about ${about}`);
     },
-    async agree({ isMember, change }) {
-      let changedAt = clock.now();
-      let doubtedAt = changedAt;
-      const poll = async (): Promise<string | undefined> => {
-        const views = await Promise.all(members.map(node => viewOf(node, isMember)));
-        seen.hasSeveralLists ||= views.filter(({ says }) => says === 'agrees' || says === 'differs').length > 1;
-        if (seen.hasSeveralLists || !isSoleList(views)) doubtedAt = clock.now();
-        if (clock.now() - doubtedAt >= soleListMs * nanosPerMs) return undefined;
-        const objecting = views.filter(({ objection }) => objection !== undefined);
-        if (clock.now() - changedAt >= lagMs * nanosPerMs) {
-          await askInTurn(objecting, ({ node }) => askOne(node, change));
-          changedAt = clock.now();
-        }
-        return objecting[0]?.objection;
-      };
-      const objection = await repeatUntil({ ...limits, firstMs: 50 }, poll, each => each === undefined);
-      if (objection !== undefined) throw new Error(objection);
+    async isMissed() {
+      const differs = async (): Promise<boolean> => (await viewsOf(true)).some(({ says }) => says === 'differs');
+      if (await repeatUntil({ ...limits, withinMs: soleListMs }, differs, Boolean)) return true;
+      await agree({ isMember: true, change: async () => undefined });
+      return false;
     },
   };
 }

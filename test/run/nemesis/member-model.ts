@@ -5,7 +5,7 @@
 import { present } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
 import { type Clock, sleep } from '../../../src/base/time.ts';
-import type { NodeDriver } from '../../../src/runtime/nodes/driver.ts';
+import type { Exit, NodeDriver } from '../../../src/runtime/nodes/driver.ts';
 import { Supervisor } from '../../../src/runtime/nodes/supervisor.ts';
 import { commandMembership } from '../../../src/system/described/membership.ts';
 import { memberControl } from '../../../src/system/docker/membership.ts';
@@ -21,6 +21,10 @@ interface Options {
   readonly clock: Clock;
   readonly seed: number;
   readonly stopsFirst: boolean;
+  /** Whether a removal hits whichever member has the name when it arrives. */
+  readonly byName?: boolean;
+  /** Whether followers refuse every command. */
+  readonly onlyLeaders?: boolean;
   /** Until then, commands are unreliable. */
   readonly calmFromMs: number;
 }
@@ -39,7 +43,9 @@ export class MemberModel {
   private readonly requested = new Set<string>();
   /** The nodes without data whose addition was not requested yet. */
   private readonly strangers: Set<string>;
-  private readonly exits = new Map<string, () => void>();
+  private readonly exits = new Map<string, (exit: Exit) => void>();
+  /** An isolated leader still takes itself for one. */
+  private leaders = new Set(['n1']);
   private identities = 0;
 
   constructor(options: Options) {
@@ -55,6 +61,11 @@ export class MemberModel {
     for (const node of founders) void this.cluster.processes.start(node);
   }
 
+  exit(node: string, exit: Exit): void {
+    this.cluster.die(node);
+    this.exits.get(node)?.(exit);
+  }
+
   private supervise(): void {
     const { cluster, options } = this;
     const { nodes, spares, clock, stopsFirst } = options;
@@ -62,6 +73,7 @@ export class MemberModel {
     for (const node of nodes) supervisor.add(this.driver(node));
     void supervisor.crashed.then(sentence => this.violations.push(`the store is blamed: ${sentence}`));
     const { processes } = supervisor;
+    const network = supervisor.network(cluster.network);
     const disks = present(cluster.disks);
     const wipe = async (node: string): Promise<void> => {
       // A late addition makes a new member, which has no data yet.
@@ -79,6 +91,7 @@ export class MemberModel {
       spares,
       cluster: {
         processes,
+        network,
         readyDeadlineMs: 3_000,
         files: { write: async () => undefined },
         commands: {
@@ -88,8 +101,9 @@ export class MemberModel {
       context: signal => ({ ...common, nodes, endpoint, nodeAt: word => word, clock, signal }),
       pods: new Map(addresses.map(node => [node.name, { ...common, node, nodes: addresses, random: this.random }])),
     });
-    const membership = supervisor.membership(control);
-    Object.assign(cluster, { processes, membership, disks: supervisor.disks({ ...disks, wipe }) });
+    const controls = { processes, network, disks: supervisor.disks({ ...disks, wipe }) };
+    const membership = supervisor.membership(control, controls);
+    Object.assign(cluster, controls, { membership });
     if (spares.length > 0) cluster.spares = supervisor.spares(spares, { membership, processes });
   }
 
@@ -102,8 +116,7 @@ export class MemberModel {
           this.violations.push(`${name} started as a stranger`);
         await raw.start(name);
         this.join(name);
-        const exit = { code: 0, sentence: `${name} exited, because it was removed` };
-        return { exited: new Promise(resolve => this.exits.set(name, () => resolve(exit))) };
+        return { exited: new Promise(resolve => this.exits.set(name, resolve)) };
       },
       kill: () => raw.kill(name),
       pause: () => raw.pause(name),
@@ -127,6 +140,7 @@ export class MemberModel {
     const goesWrong = (): boolean => clock.now() / 1e6 < calmFromMs && this.random.chance(0.3);
     await sleep(clock, 20);
     if (!this.runs(node)) return { code: 1, output: 'not running' };
+    if (this.options.onlyLeaders && !this.leads(node)) return { code: 1, output: 'not the leader' };
     if (this.hasQuorum(node) && !goesWrong()) this.views.set(node, this.committed);
     const view = this.views.get(node) ?? new Map<string, number>();
     if (command === 'list') return { code: 0, output: [...view.keys()].join(' ') };
@@ -139,7 +153,8 @@ export class MemberModel {
       if (command === 'remove' && next.get(member) === removed) next.delete(member);
       return next;
     };
-    const commit = (): void => this.commit(member, applied(this.committed));
+    const commit = (): void =>
+      this.commit(member, applied(this.committed, this.options.byName ? this.committed.get(member) : identity));
     if (applied(this.committed).size !== this.committed.size) this.requested.add(member);
     if (this.requested.size > 1) this.violations.push(`changes of ${[...this.requested].join()} are pending together`);
     if (!this.hasQuorum(node)) {
@@ -162,8 +177,17 @@ export class MemberModel {
     this.requested.delete(member);
     if (!this.runs(member)) return;
     if (members.has(member)) return this.join(member);
-    this.cluster.die(member);
-    this.exits.get(member)?.();
+    this.exit(member, { code: 0, sentence: `${member} exited, because it was removed` });
+  }
+
+  /** A node that is asked to leave leads only while its predecessor is cut off. */
+  private leads(node: string): boolean {
+    const able = [...this.committed.keys()].filter(each => this.runs(each) && this.hasQuorum(each));
+    const stale = [...this.leaders].filter(each => this.runs(each) && !able.includes(each));
+    const successor =
+      stale.length > 0 ? able[0] : able.find(each => !this.requested.has(each) && this.stored.has(each));
+    this.leaders = new Set([...stale, ...(successor ? [successor] : [])]);
+    return this.leaders.has(node);
   }
 
   private runs(node: string): boolean {

@@ -16,7 +16,7 @@ const membership: Omit<Membership<unknown>, 'has'> = {
 
 type Nodes = Partial<Record<'refusing' | 'listing' | 'unlisting' | 'dead', readonly string[]>>;
 
-function controlled({ refusing = [], listing = [], unlisting = [], dead = [] }: Nodes = {}) {
+function controlled({ refusing = [], listing = [], unlisting = [], dead = [] }: Nodes = {}, isCut = false) {
   const log: string[] = [];
   const clock = new FakeClock();
   const names = ['n1', 'n2', 'n3'];
@@ -27,6 +27,7 @@ function controlled({ refusing = [], listing = [], unlisting = [], dead = [] }: 
     membership: { ...membership, has: async ({ node, run }) => (await run('list')) === '' && listing.includes(node) },
     cluster: {
       readyDeadlineMs: 3_000,
+      network: { hasRules: () => isCut },
       processes: {
         terminate: async node => void log.push(`terminate ${node}`),
         inspect: async node => (dead.includes(node) ? { status: 'dead', pid: null } : { status: 'running', pid: 1 }),
@@ -77,12 +78,23 @@ test('one list is not enough while another member is dead', async () => {
   await expect(clock.run(members.remove('n2'))).rejects.toThrow('n1 did not list');
 });
 
-test('one list is not enough in a store that has printed several', async () => {
+test('one list is not enough while the network has rules', async () => {
+  const { members, clock } = controlled({ unlisting: ['n1'] }, true);
+  await expect(clock.run(members.remove('n2'))).rejects.toThrow('n1 did not list');
+});
+
+test('one list is not enough while the leaving node lists itself', async () => {
+  const { members, clock } = controlled({ unlisting: ['n1'], listing: ['n2'] });
+  await expect(clock.run(members.remove('n2'))).rejects.toThrow('n1 did not list');
+});
+
+test('one list is enough again after two leaders have printed one', async () => {
   const unlisting: string[] = [];
-  const { members, clock } = controlled({ unlisting });
+  const { members, clock, log } = controlled({ unlisting });
   await members.remove('n2');
   unlisting.push('n1');
-  await expect(clock.run(members.remove('n2'))).rejects.toThrow('n1 did not list');
+  await clock.run(members.remove('n2'));
+  expect(log.filter(line => line === 'terminate n2')).toHaveLength(2);
 });
 
 test('each new member can have a name that none had before', async () => {
