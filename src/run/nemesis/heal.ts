@@ -166,7 +166,7 @@ async function startAgain(node: NodeName, options: HealOptions, { errors, notRea
     await start(() => (status === 'paused' ? processes.resume(node) : processes.start(node)));
     const after = await ask(() => awaitStatus({ clock: options.clock, inspect }, now => now !== status));
     // An absent node is started when its change is settled.
-    if (isStoppedByDamage(after) || after.isAbsent) return true;
+    if (isStoppedByDamage(after) || (after.isAbsent && after.status === 'dead')) return true;
     if (after.status !== 'running') errors.push(unhealed(node, after.status));
     return after.status === 'running';
   } catch (error) {

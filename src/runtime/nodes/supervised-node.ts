@@ -342,7 +342,7 @@ export class SupervisedNode {
     const { standing, name, supervision } = this;
     const isExcused = standing === 'joining' && supervision.mayBeCutOff(name);
     const asUsual = (): void => {
-      this.standing = standing;
+      if (this.standing === 'leaving') this.standing = standing;
       if (!isExcused) blame();
     };
     if (supervision.awaitsMembers(name, asUsual)) this.standing = 'leaving';

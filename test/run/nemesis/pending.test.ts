@@ -4,6 +4,8 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import type { ScheduledFault } from '../../../src/fault/fault.ts';
 import { sparesOf } from '../../../src/fault/founders.ts';
+import { joinSpares } from '../../../src/run/spares.ts';
+import type { OpenSystem } from '../../../src/system/system.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { everything } from '../../fault/prepare.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
@@ -34,8 +36,8 @@ const cases = fc.record({
   restarts: fc.array(fc.integer({ min: 1, max: 90 }), { maxLength: 8 }),
   healAtMs: fc.constantFrom(4_000, 10_000, 100_000),
   stopsFirst: fc.boolean(),
-  onlyLeaders: fc.boolean(),
-  byName: fc.boolean(),
+  onlyLeaders: fc.constantFrom(false, false, true),
+  byName: fc.constantFrom(false, false, true),
   seed: fc.nat(),
 });
 
@@ -86,7 +88,7 @@ test('no voter is wiped, no empty node returns under an old identity, and each c
     expect([...model.committed.keys()].toSorted()).toEqual(members);
     expect(members.filter(node => cluster.state(node).status !== 'running')).toEqual([]);
   });
-  await fc.assert(property, { numRuns: fuzzRuns(500) });
+  await fc.assert(property, { numRuns: fuzzRuns(1_000) });
   expect(wipes).toBeGreaterThan(0);
 });
 
@@ -111,7 +113,8 @@ function staged(
   const finish = async (): Promise<readonly string[]> => {
     await clock.until(60_000);
     await clock.run(nemesis.heal());
-    const late = await clock.run(settled(model));
+    const open = { cluster: model.cluster } as unknown as OpenSystem;
+    const late = await clock.run(joinSpares({ open, clock, signal: new AbortController().signal }));
     return [...model.violations, ...nemesis.errors, ...nemesis.notReady, ...nemesis.unsettled, ...late];
   };
   return { model, clock, log, finish };

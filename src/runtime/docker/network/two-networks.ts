@@ -7,7 +7,9 @@
  */
 import { everyClient, type Link, type Network } from '../../cluster.ts';
 
-export function twoNetworks({ between, clients }: Record<'between' | 'clients', Required<Network>>): Network {
+type Part = Required<Omit<Network, 'hasRules'>>;
+
+export function twoNetworks({ between, clients }: Record<'between' | 'clients', Part>): Network {
   return {
     async apply(rules) {
       const ofNodes = rules.filter(isOfNodes);
