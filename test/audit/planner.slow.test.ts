@@ -208,7 +208,7 @@ test('a workload that fails without faults still meets those that it was designe
 });
 
 test('the most revealing faults come first, and later episodes vary every dimension', () => {
-  const episodes = draw(new Planner(etcd.space, seeded), 200);
+  const episodes = draw(new Planner(etcd.space, seeded), 400);
   expect(episodes.slice(0, 8).flatMap(kindsOf)).toEqual(
     expect.arrayContaining(['partition', 'kill', 'pause', 'power-loss']),
   );
