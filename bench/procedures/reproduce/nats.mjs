@@ -50,7 +50,11 @@ function start(node, nodes) {
 
 async function request({ port }, subject, body) {
   const client = await connect({ servers: `127.0.0.1:${port}`, reconnect: false });
-  const response = await client.request(subject, body, { timeout: 5_000 }).finally(() => client.close());
-  assert.equal(response.json().error, undefined);
-  return response.json();
+  try {
+    const response = (await client.request(subject, body, { timeout: 5_000 })).json();
+    assert.equal(response.error, undefined);
+    return response;
+  } finally {
+    await client.close();
+  }
 }
