@@ -38,7 +38,7 @@ export interface FinalReadsOptions extends RoundStage, AgreementOptions {
   readonly keys: readonly Key[];
   readonly firstProcess: number;
   /** Whether they are recorded as ordinary reads. @default false */
-  readonly isTrial?: boolean;
+  readonly areOrdinary?: boolean;
   /** How many clients of each node share so many reads. @default one */
   readonly threadsPerNode?: (reads: number) => number;
   /** Called after each round, for the nodes' own copies of the data. @default none */
@@ -75,7 +75,7 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
   const { plan, workload, recorder, clock, signal, rounds: limits = realTimeLimits } = options;
   const all = workload.finalReads(options.keys);
   if (all.length === 0) return 'agreed';
-  if (!options.isTrial) recorder.phase('final-reads');
+  if (!options.areOrdinary) recorder.phase('final-reads');
   if (limits.firstPauseMs > 0) await sleep(clock, limits.firstPauseMs, signal).catch(() => undefined);
   const areIndependent = !workload.readOn && new Set(all.map(subjectName)).size === all.length;
   const defers: Wanted['defers'] = (node, read) => options.leadership?.defers(node, read) ?? false;

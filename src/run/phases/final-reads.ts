@@ -59,7 +59,7 @@ async function readSettledNodes(whole: StartedRun, inputs: Inputs): Promise<void
   const run = { ...whole, plan: { ...whole.plan, nodes } };
   const { keys, nextProcess } = await readKeysBack(run, inputs);
   const reading = { ...run, keys, firstProcess: nextProcess };
-  if ((await readUntilAgreed({ ...reading, isTrial: true })) !== 'agreed') return;
+  if ((await readUntilAgreed({ ...reading, areOrdinary: true })) !== 'agreed') return;
   const accounts = inputs.workload?.accounts ?? null;
   await recovery.until('final-reads', async () => {
     const end = await readUntilAgreed({ ...reading, firstProcess: run.activity.nextProcess, accounts, recovery });
