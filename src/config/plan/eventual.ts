@@ -38,8 +38,7 @@ export function eventualConsistency(
     throw conflict(`${workload.name} needs more than eventual consistency`, 'omit consistency, or run conflicts');
   return {
     isEventual: true,
-    ...(hasLevel && { consistency: level }),
-    ...(workload.name === conflicts.name && { keyAgeMs }),
+    ...(hasLevel && { consistency: level, keyAgeMs }),
   };
 }
 

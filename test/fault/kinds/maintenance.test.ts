@@ -48,7 +48,7 @@ test.each([true, false])('a snapshot transfer takes effect only if a new snapsho
 describe('resize', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
 
-  test('changes one member at a time, and keeps the data of one that could not leave', async () => {
+  test('changes one member at a time, and keeps the data of all while a removal is pending', async () => {
     const targets = fc.subarray(nodes, { minLength: 1, maxLength: 3 });
     const property = fc.asyncProperty(targets, fc.nat(3), async (chosen, refusedAt) => {
       const cluster = everything(nodes);
@@ -59,10 +59,15 @@ describe('resize', () => {
       await fault.begin().catch(() => undefined);
       const left = chosen.slice(0, refusedAt);
       expect(await fault.effect()).toMatchObject({ tookEffect: left.length > 0 });
+      const steps = () => cluster.log.filter(line => /^(remove|wipe|add|replicate)/.test(line));
+      if (refusedAt < chosen.length) await expect(fault.end()).rejects.toThrow('refused');
+      expect(steps()).toEqual(left.map(node => `remove member ${node}`));
+      cluster.before = () => undefined;
       await fault.end();
-      expect(cluster.log.filter(line => /^(remove|wipe|add|replicate)/.test(line))).toEqual([
-        ...left.map(node => `remove member ${node}`),
-        ...left.toReversed().flatMap(node => [`wipe ${node}`, `add member ${node}`, `replicate ${node}`]),
+      const asked = chosen.slice(0, refusedAt + 1);
+      expect(steps()).toEqual([
+        ...asked.map(node => `remove member ${node}`),
+        ...asked.toReversed().flatMap(node => [`wipe ${node}`, `add member ${node}`, `replicate ${node}`]),
       ]);
       expect(cluster.broken()).toEqual([]);
     });
