@@ -16,7 +16,7 @@ import { droppedInWords } from '../../journal/variants.ts';
 import { testedFamilies } from '../../journal/verified-cells.ts';
 import { hasFailure } from '../../verdict/suite.ts';
 import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
-import { caveatsIn } from './caveats.ts';
+import { caveatsIn, withVariants } from './caveats.ts';
 import { effortOf } from './effort.ts';
 import { factsOf, type PlacedExecution, stateOf } from '../../journal/journal.ts';
 import { type EntryOf, entriesOfType, type Journal } from '../../journal/schema.ts';
@@ -91,7 +91,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     ...(audit.survey && { survey: audit.survey }),
     mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
     ...(functions && { functions }),
-    ...caveatsIn([...standings.map(({ execution }) => execution), ...points]),
+    ...caveatsIn([...standings.map(({ execution }) => withVariants(execution)), ...points]),
     notes: [...oldSizeNotes(excused('unsupported-size')), ...dropped.map(droppedInWords)],
     ...(dropped.length > 0 && { dropped }),
     obligations: decision.obligations.filter(each => each.name === name),
