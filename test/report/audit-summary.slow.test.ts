@@ -224,3 +224,12 @@ test.each([[[]], [['lost-write']]])(
     expect(text.split('\n').slice(-5).join()).toContain(stalls[0]);
   },
 );
+
+test('a finding is not followed by the title of an inconclusive run', async () => {
+  using place = new Workplace();
+  const { summary } = journalResult(await auditOf(place.out, [kill({ 'lin-kv': ['lost-write'] })]));
+  const obstacle = { name: 'toy', title: 'No violation found', reason: 'the proof was open', exit: 2, command: 'run' };
+  const notes = headlineOf({ ...summary, obstacles: [obstacle] }).notes.join('\n');
+  expect(notes).toContain(obstacle.reason);
+  expect(notes).not.toContain(obstacle.title);
+});

@@ -85,10 +85,16 @@ function ofFinding(finding: ReportedFinding, { audits, obstacles }: AuditSummary
     title: `${titleOfFinding(finding)}${audits.length > 1 ? ` on ${audit?.name}` : ''}`,
     facts: factsOfFinding(finding),
     sentences,
-    notes: [...alsoInWords(finding), ...guessesOf(audits), ...obstacles.map(problemInWords)],
+    notes: [...alsoInWords(finding), ...guessesOf(audits), ...obstacles.map(besideFinding).map(problemInWords)],
     next: shrinkCommand === undefined ? { label: 'rerun', command } : { label: 'shrink', command: shrinkCommand },
     finding,
   };
+}
+
+/** The title of an inconclusive run says that nothing was found, which is not true of this audit. */
+function besideFinding(obstacle: Obstacle): Obstacle {
+  const isInconclusiveRun = obstacle.exit === exitOf.unknown && obstacle.command !== undefined;
+  return isInconclusiveRun ? { ...obstacle, title: 'Another run was inconclusive' } : obstacle;
 }
 
 function ofObstacle(obstacle: Obstacle, { verdict, audits, obstacles }: AuditSummary): Headline {
