@@ -49,7 +49,7 @@ export function openingOf(summary: AuditSummary, overview: Overview): Headline {
   if (title === null)
     return summary.verdict === 'pass' && hasPast(overview) ? { ...headline, title: 'No new bugs' } : headline;
   const others = summary.obstacles.filter(({ exit, command }) => exit !== exitOf.fail || command === undefined);
-  const notes = [...guessesOf(summary.audits), ...others.map(problemInWords)];
+  const notes = [...guessesOf(summary.audits), ...others.map(besideFinding).map(problemInWords)];
   return { ...headline, title, facts: null, sentences: [], notes, next: null };
 }
 
@@ -94,7 +94,7 @@ function ofFinding(finding: ReportedFinding, { audits, obstacles }: AuditSummary
 /** The title of an inconclusive run says that nothing was found, which is not true of this audit. */
 function besideFinding(obstacle: Obstacle): Obstacle {
   const isInconclusiveRun = obstacle.exit === exitOf.unknown && obstacle.command !== undefined;
-  return isInconclusiveRun ? { ...obstacle, title: 'Another run was inconclusive' } : obstacle;
+  return isInconclusiveRun ? { ...obstacle, title: 'A run was inconclusive' } : obstacle;
 }
 
 function ofObstacle(obstacle: Obstacle, { verdict, audits, obstacles }: AuditSummary): Headline {
