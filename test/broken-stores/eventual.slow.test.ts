@@ -1,6 +1,6 @@
 /** Eventually consistent stores in simulated time: conflicts, late agreement, and agreement that does not last. */
 import { expect, test } from 'vitest';
-import { conflicts, conflictsWithDeletes } from '../../src/workloads/catalogue.ts';
+import { conflictsWithDeletes } from '../../src/workloads/catalogue.ts';
 import { runStore } from './run-store.ts';
 import { except, healthy, type Store } from './stores.ts';
 
@@ -133,7 +133,7 @@ test.each(['lin-kv', 'g-set', 'write-once'])('%s reads a linearizable store only
   expect(finalReadsMs(run)).toBeLessThan(250);
 });
 
-const copy = { workload: { ...conflicts, name: 'copy' }, referenceOf: 'conflicts' };
+const earlierPlan = { planFields: { keyAgeMs: undefined } };
 
 test('conflicts reads back every key, however many nodes there are', async () => {
   const run = await runStore(healthy, { ...eventual, nodes: 9, rate: 2_500, stableFor: '0s' });
@@ -142,13 +142,13 @@ test('conflicts reads back every key, however many nodes there are', async () =>
 });
 
 test('a run reads back every key while that costs less than half of its operations', async () => {
-  const run = await runStore(healthy, { ...eventual, ...copy, rate: 2_500, stableFor: '0s' });
+  const run = await runStore(healthy, { ...eventual, ...earlierPlan, rate: 2_500, stableFor: '0s' });
   expect([run.verdict, resultOf(run, 'eventual').stats.keys > 300]).toEqual(['pass', true]);
   expect(resultOf(run, 'eventual').summary).toMatch(/^[\d,]+ keys read back/);
 });
 
 test('a run with more keys than its final reads cover still passes', async () => {
-  const run = await runStore(healthy, { ...eventual, ...copy, nodes: 9, rate: 2_500, stableFor: '0s' });
+  const run = await runStore(healthy, { ...eventual, ...earlierPlan, nodes: 9, rate: 2_500, stableFor: '0s' });
   expect([run.verdict, resultOf(run, 'eventual').stats.keys <= 300]).toEqual(['pass', true]);
   expect(resultOf(run, 'eventual').summary).toMatch(/^\d+ of /);
 });

@@ -85,6 +85,7 @@ export async function runStore(store: Store, options: Options) {
     clock = new FakeClock(),
     keyLimit,
     tolerates,
+    planFields,
     isExploratory = false,
     onCluster,
     running,
@@ -108,6 +109,7 @@ export async function runStore(store: Store, options: Options) {
     schedule,
     ...(tolerates !== undefined && { tolerates }),
     ...(isElections && { nemesis: ['audit'] }),
+    ...planFields,
   };
   const original = referenceOf ? workloadByName(referenceOf) : workload;
   const backed = withBackups(reference ?? referenceFor(original, () => clock.now() / nanosPerMs));
