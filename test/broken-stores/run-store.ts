@@ -47,6 +47,8 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsK
   readonly clock?: FakeClock;
   readonly keyLimit?: number;
   readonly tolerates?: number | undefined;
+  /** They replace those of the plan. */
+  readonly planFields?: Readonly<Record<string, unknown>>;
   /** Whether it is decided as an episode of an audit. */
   readonly isExploratory?: boolean;
   /** Whether it stands for an audit's episode of elections. Its faults are then partitions. */
