@@ -283,7 +283,23 @@ test('the number of jobs grows while there is room, falls when there is none, an
     { first: limit, most: 12 },
   );
   const limits = Array.from({ length: 40 }, () => (limit = next({ running: limit, isStarting: false })));
-  expect(limits.join('')).toBe('122334444'.padEnd(40, '3'));
+  expect(limits.join('')).toBe(`${'1224444'.padEnd(38, '3')}44`);
+});
+
+test.each([
+  [0.1, 7],
+  [0.35, 2],
+  [0.75, 1],
+])('clusters that need %f of the machine soon get %i jobs, and never more', (share, expected) => {
+  let limit = 1;
+  const sums = meterOf().sample();
+  const next = jobLimit({ sample: () => ({ ...sums }) }, { first: limit, most: 12 });
+  const limits = Array.from({ length: 20 }, () => {
+    sums.busyMs += Math.round(100 * share) * limit;
+    sums.idleMs += 100 - Math.round(100 * share) * limit;
+    return (limit = next({ running: limit, isStarting: false }));
+  });
+  expect([limits[6], Math.max(...limits)]).toEqual([expected, expected]);
 });
 
 test('a case that cannot be started is given up, and the others have their episodes', async () => {

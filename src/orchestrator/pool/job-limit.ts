@@ -1,10 +1,18 @@
 /**
- * How many runs may stand side by side: one more while the machine has room, one less when it is overloaded.
+ * How many runs may stand side by side: more while the machine has room, one less when it is overloaded.
  *
  * Each change starts or stops a cluster, which costs more than a run. So the load is taken over several seconds, and a limit that was too
  * high is not tried again for a minute.
  */
-import { hasRoom, isOverloaded, type LoadMeter, type LoadSample, loadSince } from './machine-load.ts';
+import {
+  hasRoom,
+  isOverloaded,
+  type Load,
+  type LoadMeter,
+  type LoadSample,
+  loadSince,
+  spareBytes,
+} from './machine-load.ts';
 
 export const adjustEveryMs = 2_000;
 
@@ -18,22 +26,30 @@ export interface PoolState {
 const roomAfter = 2;
 const overloadedAfter = 4;
 const holdFor = 30;
+/** Until the first overload, the limit grows by one for each such share of idle time, and at most doubles. */
+const idleSharePerJob = 0.18;
 
 /** The returned function is called every `adjustEveryMs`, and returns the limit. */
 export function jobLimit(meter: LoadMeter, { first, most }: { readonly first: number; readonly most: number }) {
   let [limit, held] = [first, 0];
+  let wasOverloaded = false;
   /** Since the limit was changed, the newest last. */
   let samples: readonly LoadSample[] = [meter.sample()];
   return ({ running, isStarting }: PoolState): number => {
-    const over = (intervals: number, is: typeof hasRoom): boolean => {
+    const loadOver = (intervals: number): Load | undefined => {
       const before = samples.at(-intervals);
-      return before !== undefined && is(loadSince(before, meter));
+      return before && loadSince(before, meter);
     };
-    const grows = --held < 0 && running >= limit && limit < most && !isStarting && over(roomAfter, hasRoom);
-    const shrinks = running <= limit && limit > 1 && over(overloadedAfter, isOverloaded);
-    if (grows) limit++;
-    else if (shrinks) [limit, held] = [limit - 1, holdFor];
+    const [recent, lasting] = [loadOver(roomAfter), loadOver(overloadedAfter)];
+    const grows = --held < 0 && running >= limit && limit < most && !isStarting && recent && hasRoom(recent);
+    const shrinks = running <= limit && limit > 1 && lasting && isOverloaded(lasting);
+    if (grows) limit = Math.min(most, 2 * limit, limit + (wasOverloaded ? 1 : spareJobs(recent)));
+    else if (shrinks) [limit, held, wasOverloaded] = [limit - 1, holdFor, true];
     samples = [...(grows || shrinks ? [] : samples.slice(1 - overloadedAfter)), meter.sample()];
     return limit;
   };
+}
+
+function spareJobs({ busyShare, availableBytes }: Load): number {
+  return Math.floor(Math.min((1 - busyShare) / idleSharePerJob, availableBytes / spareBytes));
 }

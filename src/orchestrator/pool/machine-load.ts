@@ -110,7 +110,7 @@ export function starvationIn({ busyShare, lateShare, stoodStill }: Load): string
 }
 
 /** Enough for a cluster of Java servers. */
-const spareBytes = 2 * 1024 ** 3;
+export const spareBytes = 2 * 1024 ** 3;
 
 export function hasRoom({ busyShare, lateShare, availableBytes }: Load): boolean {
   return busyShare < 0.7 && lateShare < 0.15 && availableBytes > spareBytes;

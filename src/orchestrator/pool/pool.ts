@@ -89,6 +89,11 @@ export class Pool implements AsyncDisposable {
     });
   }
 
+  /** How many runs may stand side by side now. */
+  get jobs(): number {
+    return this.limit;
+  }
+
   /** How many more runs could begin at once. */
   get freeJobs(): number {
     return Math.max(0, this.limit - this.busy.size - this.waiting.length);
