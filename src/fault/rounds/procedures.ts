@@ -27,30 +27,40 @@ const settled: Cue = { settled: true, withinMs: 2_000 };
 const offsetsMs = { begin: [0, 50, 100, 200, 350, 600], end: [300, 600, 1_000, 1_500] };
 /** Nobody misses a newcomer, so no cue tells when its cut has had an effect. This outlasts its start and a few elections. */
 const newcomerMs = 6_000;
+/** Outlasts the wait for a response, so that a step is repeated through another node while its first request is still held back. */
+const repeatedMs = 3_000;
+/** A shorter schedule has no time for other procedures before an upgrade. */
+const leastForPastMs = 60_000;
 
-/** Returns the round for one schedule. A procedure that cannot be repeated opens some schedules. */
-export function procedureRounds(all: readonly ProcedureStep[]): (context: RoundContext) => void {
+/**
+ * Returns the round for one schedule. A procedure that cannot be repeated opens some schedules. An upgrade follows the changes of members
+ * and shards if there is time, because the new version must read what those have stored.
+ */
+export function procedureRounds(all: readonly ProcedureStep[], timeLimitMs = 0): (context: RoundContext) => void {
   // Those that also run alongside others share one turn.
   const kinds = [...groupBy(all, ({ kind, procedure }) => (isCompanion(procedure) ? '' : kind)).values()];
   const once = kinds.flatMap(([first]) => (first?.procedure.isOnce ? first : []));
   let repeatable = kinds.filter(([first]) => !first?.procedure.isOnce);
-  let isFirst = true;
+  let planned: (readonly ProcedureStep[])[] | undefined;
   return context => {
     const { script, deal, overlap, nodes } = context;
     if (!overlap || all.length === 0 || ![cut(leader), kill(leader)].some(script.allows)) return;
-    const opening = isFirst ? deal('opening', repeatable.length > 0 ? [null, ...once] : once) : null;
-    isFirst = false;
-    // An upgrade that was interrupted may have left mixed versions.
-    if (opening?.procedure.changes === 'versions')
-      repeatable = repeatable.filter(([first]) => !isStructural(first?.procedure));
-    if (!opening && repeatable.length === 0) return;
-    const variants = opening ? [opening] : deal('procedure', repeatable);
-    const { kind } = present(variants[0]);
+    if (!planned) {
+      const opening = deal('opening', repeatable.length > 0 ? [null, ...once] : once);
+      const isUpgrade = opening?.procedure.changes === 'versions';
+      const structural = repeatable.filter(([first]) => isUpgrade && isStructural(first?.procedure));
+      // An upgrade that was interrupted may have left mixed versions.
+      repeatable = repeatable.filter(kind => !structural.includes(kind));
+      planned = opening ? [...(timeLimitMs >= leastForPastMs ? structural : []), [opening]] : [];
+    }
+    if (planned.length === 0 && repeatable.length === 0) return;
+    const variants = planned.shift() ?? deal('procedure', repeatable);
+    const { kind, procedure } = present(variants[0]);
     const own: RoundContext = {
       ...context,
       deal: (deck, options) => deal(`${kind} ${deck}`, options),
       // The last node may be a spare.
-      nodes: opening ? nodes.slice(0, -1) : nodes,
+      nodes: procedure.isOnce ? nodes.slice(0, -1) : nodes,
     };
     const step = own.deal('variant', variants);
     const companions = all.filter(other => other.kind !== step.kind && isCompanion(other.procedure));
@@ -109,7 +119,7 @@ function around(takeStep: () => void, { source, other, phase }: Aims, context: R
   const { script, random, deal } = context;
   const { before, after } = {
     begin: {
-      before: [reset(leader), cut(leader), reset(source), cut(other), kill(other)],
+      before: [reset(leader), cut(leader), reset(source), cut(other), cut(other), kill(other)],
       after: [cut(leader), reset(changed), kill(leader), kill(changed)],
     },
     middle: {
@@ -129,6 +139,7 @@ function around(takeStep: () => void, { source, other, phase }: Aims, context: R
   if (isFirst) takeStep();
   if (fault.kind === 'kill') script.wait(random.integer(100, 600));
   else if (phase === 'end' && fault.target === changed) script.wait(newcomerMs);
+  else if (isFirst && phase === 'begin' && !fault.parameters['reject']) script.wait(repeatedMs);
   else script.until({ writes: 3, thenMs: random.integer(200, 800), withinMs: 1_500 }, 1_200);
   // A node that restarts while it is cut off has only its disk to tell it about the change.
   if (fault.kind !== 'kill' && fault.target === other && deal('restart', [true, false])) {

@@ -50,7 +50,7 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     deal = dealer(random.fork('decks')),
   } = options;
   const faults: Draft[] = [];
-  const all = { ...rounds, procedures: procedureRounds(options.procedures?.filter(allows) ?? []) };
+  const all = { ...rounds, procedures: procedureRounds(options.procedures?.filter(allows) ?? [], timeLimitMs) };
   const usableMs = Math.max(timeLimitMs / 2, timeLimitMs - tailMs);
   let timeMs = 0;
   // Rounds whose faults are not allowed take no time, so the count is limited too.

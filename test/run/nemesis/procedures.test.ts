@@ -22,7 +22,7 @@ const offering = (...capabilities) => ({
   available: { capabilities: new Set(['partition', 'kill', ...capabilities]) },
 });
 
-test('every procedure meets a fault, unsafe pairs never meet, and what cannot be repeated comes once and first', () => {
+test('every procedure meets a fault, unsafe pairs never meet, growth comes first, and no change follows an upgrade', () => {
   const property = fc.property(fc.nat(), fc.integer({ min: 3, max: 7 }), (seed, size) => {
     const schedule = planned(seed, size);
     checkSchedule(schedule, named(size));
@@ -32,8 +32,10 @@ test('every procedure meets a fault, unsafe pairs never meet, and what cannot be
     for (const each of structural) {
       expect(structural.some(other => overlap(each, other))).toBe(false);
       expect(schedule.some(other => isBreak(other) && other.interleaves && overlap(each, other))).toBe(true);
-      if (procedureOf(each).isOnce) expect(each).toBe(procedures[0]);
-      if (procedureOf(each).changes === 'versions') expect(structural).toEqual([each]);
+      if (procedureOf(each).changes === 'versions') {
+        expect(each).toBe(structural.at(-1));
+        expect(structural.map(({ kind }) => kind)).toContain('replace-member');
+      } else if (procedureOf(each).isOnce) expect(each).toBe(procedures[0]);
     }
     // A wait without a limit of its own must not depend on a fault that ends only afterwards.
     for (const { beginMs, endMs, beginsOn, endsOn } of schedule)
