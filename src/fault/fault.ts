@@ -167,6 +167,8 @@ export interface FaultContext {
   readonly store?: StoreView;
   /** Whether the fault reacts to the store, and so must be in force before its next message arrives. @default false */
   readonly isUrgent?: boolean;
+  /** Whether a cut needs no probes if an earlier cut of its links has passed them. @default false */
+  readonly probesOnce?: boolean | undefined;
   /** Whether another fault is acting on a node that this one has not `reserved`. @default never */
   readonly isTaken?: (node: NodeName) => boolean;
   readonly claims?: Omit<Claims, 'except'> | undefined;

@@ -9,6 +9,8 @@ import type { Link, LinkRule, Network } from '../runtime/cluster.ts';
 import { linkName } from '../runtime/link/link-state.ts';
 
 export class LinkTable {
+  /** By name, the links that probes have seen closed by a cut, and open again after it. */
+  readonly proven = new Set<string>();
   private readonly network: Network;
   private readonly groups = new Set<readonly LinkRule[]>();
   private readonly inTurn = turns();

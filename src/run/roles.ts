@@ -12,6 +12,7 @@ import { type Clock, every, nanosPerMs, sleep, withDeadline } from '../base/time
 import type { Role } from '../history/event.ts';
 import type { Cluster } from '../runtime/cluster.ts';
 import type { OpenSystem } from '../system/system.ts';
+import type { Precision } from './nemesis/store-watch.ts';
 
 export interface RolesOptions {
   readonly cluster: Pick<Cluster, 'nodes' | 'groups' | 'processes'>;
@@ -19,6 +20,10 @@ export interface RolesOptions {
   readonly recorded?: readonly NodeName[];
   readonly role: NonNullable<OpenSystem['role']>;
   readonly recorder: { role(node: NodeName, role: Role): unknown };
+  /** Such a node cannot win an election, so a close watch skips it. @default none is */
+  readonly isCutOff?: (node: NodeName) => boolean;
+  /** A node that leaves the cluster has no role, and is not asked. etcd panics at the question, which would end most of its episodes. */
+  readonly isLeaving?: (node: NodeName) => boolean;
   readonly clock: Clock;
   readonly deadlineMs?: number | undefined;
 }
@@ -28,7 +33,7 @@ const everyMs = 1_000;
 const answerMs = 400;
 
 /** A close watch rests twice as long as its last question took, within these bounds, so that slow commands do not load the node. */
-const restsMs = { least: 15, most: 250 };
+const restsMs = { leastIfExact: 20, least: 100, most: 250 };
 
 interface Answer {
   /** Answers may overtake each other. */
@@ -43,6 +48,9 @@ export class Roles implements Disposable {
   private readonly over = new AbortController();
   /** The nodes that have not yet responded to the regular question. */
   private readonly polled = new Set<NodeName>();
+  /** With the shortest rest that each wants. */
+  private readonly watchers = new Map<AbortSignal, number>();
+  private readonly watched = new Set<NodeName>();
   private questions = 0;
   /** Whether any node has ever said that it leads. */
   hasLed = false;
@@ -65,19 +73,13 @@ export class Roles implements Disposable {
     });
   }
 
-  /** Asks every node again and again, until the signal is aborted. A silent node does not delay the others. */
-  watchClosely(signal: AbortSignal): void {
-    const { clock, cluster, recorded = cluster.nodes.map(({ name }) => name) } = this.options;
-    const stop = AbortSignal.any([signal, this.over.signal]);
-    const watch = async (node: NodeName): Promise<void> => {
-      while (!stop.aborted) {
-        const since = clock.now();
-        await this.askNode(node);
-        const restMs = Math.min(restsMs.most, (2 * (clock.now() - since)) / nanosPerMs);
-        await sleep(clock, Math.max(restsMs.least, restMs), AbortSignal.any([stop])).catch(() => undefined);
-      }
-    };
-    for (const node of recorded) void watch(node);
+  /** Asks the nodes again and again, until the signal is aborted. Callers share the questions. A silent node does not delay the others. */
+  watchClosely(signal: AbortSignal, { isExact }: Precision = { isExact: true }): void {
+    const { cluster, recorded = cluster.nodes.map(({ name }) => name) } = this.options;
+    if (signal.aborted) return;
+    this.watchers.set(signal, isExact ? restsMs.leastIfExact : restsMs.least);
+    signal.addEventListener('abort', () => this.watchers.delete(signal));
+    for (const node of recorded) if (!this.watched.has(node)) void this.watch(node, recorded);
   }
 
   /** The recorded nodes whose last response was that they lead. */
@@ -97,6 +99,22 @@ export class Roles implements Disposable {
     this.over.abort();
   }
 
+  private async watch(node: NodeName, all: readonly NodeName[]): Promise<void> {
+    const { clock, isCutOff = () => false } = this.options;
+    // Node warns of more than ten listeners on one signal.
+    const over = AbortSignal.any([this.over.signal]);
+    this.watched.add(node);
+    while (this.watchers.size > 0 && !over.aborted) {
+      const since = clock.now();
+      if (!isCutOff(node) || all.every(isCutOff)) await this.askNode(node);
+      const restMs = Math.min(restsMs.most, (2 * (clock.now() - since)) / nanosPerMs);
+      await sleep(clock, Math.max(restMs, Math.min(restsMs.least, ...this.watchers.values())), over).catch(
+        () => undefined,
+      );
+    }
+    this.watched.delete(node);
+  }
+
   /** Skips a node that is still busy with the last question, so that slow commands do not pile up in it. */
   private poll(): void {
     for (const { name } of this.options.cluster.nodes) {
@@ -109,7 +127,8 @@ export class Roles implements Disposable {
   private async askNode(node: NodeName): Promise<Role | null> {
     const { role: ask, recorder } = this.options;
     const question = ++this.questions;
-    const role = (await this.within(stop => ask(node, stop))) ?? (await this.roleOfDead(node));
+    const reported = this.options.isLeaving?.(node) ? null : await this.within(stop => ask(node, stop));
+    const role = reported ?? (await this.roleOfDead(node));
     this.hasLed ||= role?.leads === true;
     const last = this.last.get(node);
     if (role === null || this.over.signal.aborted || (last && last.question > question)) return role;

@@ -58,6 +58,25 @@ describe('a cut', () => {
     expect(await clock.run(fault.effect())).toMatchObject({ tookEffect: true });
   });
 
+  test.each([true, false])(
+    'that repeats another needs dropped messages, and no probes with probesOnce: %s',
+    async probesOnce => {
+      const { cluster, clock, links } = scene();
+      const seen = [];
+      for (const talks of [true, true, false]) {
+        let isProbed = false;
+        cluster.before = deed => void (isProbed ||= deed === 'probe');
+        const fault = prepare({ ...isolate, cluster, clock, links, probesOnce });
+        await clock.run(fault.begin());
+        if (talks) cluster.everybodyTalks();
+        expect(await fault.effect()).toMatchObject({ tookEffect: talks });
+        await clock.run(fault.end());
+        seen.push(isProbed);
+      }
+      expect(seen).toEqual([true, !probesOnce, !probesOnce]);
+    },
+  );
+
   test('that leaves links open rejects with their names, and can be undone', async () => {
     const { cluster, clock, links } = scene();
     const fault = prepare({ ...isolate, cluster, clock, links });

@@ -47,7 +47,7 @@ export class SharedFaults {
     const store = new StoreWatch({
       clock,
       primaries: async () => (await this.roles?.ask()) ?? [],
-      watchClosely: stop => this.roles?.watchClosely(stop),
+      watchClosely: (stop, precision) => this.roles?.watchClosely(stop, precision),
     });
     this.roles = this.watchRoles(first, store);
     try {
@@ -55,10 +55,12 @@ export class SharedFaults {
         schedule: plan.schedule,
         tolerances: limitsDataLoss(plan) ? plan : undefined,
         hitsOneLeader: plan.hitsOneLeader,
+        probesOnce: plan.nemesis.includes(auditNemesis) && plan.schedule.some(hasCue),
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         // If the store is only slow, an audit goes on with its next episode. A run has no other, so it waits until its end.
         outageLimitMs: first.isExploratory ? allowanceMs(plan, 'second-look') : plan.timeLimitMs + slackOf(plan),
+        awaitsEveryNode: plan.nemesis.includes(auditNemesis),
         ownKinds: first.faults,
         claims: clockClaims(first),
         cluster: open.cluster,
@@ -119,6 +121,9 @@ export class SharedFaults {
     const { cluster, roleDeadlineMs: deadlineMs } = open;
     return new Roles({
       ...{ cluster, recorded: leaderCandidates(cluster), role: open.role.bind(open), clock, deadlineMs },
+      // The first question comes before the nemesis exists.
+      isLeaving: node => (this.nemesis as RunningNemesis | undefined)?.isLeaving(node) ?? false,
+      isCutOff: node => store.isCutOff(node),
       recorder: {
         role: (node, role) => {
           store.roleChanged(node, role);

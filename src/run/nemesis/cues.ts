@@ -15,7 +15,7 @@ import type { Cluster } from '../../runtime/cluster.ts';
 import type { Failovers } from './failovers.ts';
 import type { ScheduleTime } from './schedule-time.ts';
 import { leaderCandidates } from './scopes.ts';
-import { aborted, heard, served, stalledKeys, successor } from './store-waits.ts';
+import { aborted, everyNodeSince, heard, served, stalledKeys, successor } from './store-waits.ts';
 import type { Served, StoreWatch } from './store-watch.ts';
 
 export interface CueOptions {
@@ -29,6 +29,8 @@ export interface CueOptions {
   readonly signal: AbortSignal;
   /** How long the faults wait for a store that serves nothing although none is active. @default they go on at once */
   readonly outageLimitMs?: number;
+  /** Whether they wait as long for a single node, in a store whose followers served requests too. @default false */
+  readonly awaitsEveryNode?: boolean;
   /** Called if it still serves nothing then. */
   readonly onHang: () => void;
   readonly inject: (fault: ScheduledFault) => void;
@@ -51,6 +53,8 @@ const patienceFactor = 2;
 const leastPatienceMs = 2_000;
 /** A store without a leader acknowledges some write sooner than this, whichever node is away. */
 const leastFailoverMs = 750;
+/** Fewer nodes may have served only because the leader changed. */
+const leastServers = 3;
 /** Each wait has its own limit. */
 const foreverMs = 86_400_000;
 const betweenStandIns: Cue = { everyNode: true, withinMs: 2_000 };
@@ -180,13 +184,16 @@ export class Cues {
   }
 
   private async take(step: Step): Promise<void> {
-    const { store } = this.options;
+    const { store, clock, awaitsEveryNode } = this.options;
     if (step.cue.settled) await this.options.settle(step.atMs);
     if (step.cue.settled && !store.hasActiveFault) await this.endOfOutage(({ isWrite }) => isWrite);
     const servedBefore = store.servedCount;
-    await this.wait(step);
+    const lacksNode = !(await this.wait(step)) && awaitsEveryNode && store.usualServers.size >= leastServers;
     if (step.cue.leastMs && !this.hasHiddenLeader) await this.outlast(step, step.cue.leastMs);
-    if (step.cue.everyNode && !store.hasActiveFault && store.servedCount === servedBefore) await this.endOfOutage();
+    if (step.cue.everyNode && !store.hasActiveFault) {
+      if (lacksNode) await this.endOfOutage(everyNodeSince(store, clock.now()));
+      else if (store.servedCount === servedBefore) await this.endOfOutage();
+    }
     this.electionsSeen = store.elections;
   }
 
@@ -208,7 +215,8 @@ export class Cues {
     return Math.min(mostMs, Math.max(leastPatienceMs, patienceFactor * this.slowestElectionMs));
   }
 
-  private async wait(step: Step): Promise<void> {
+  /** Resolves with whether the cue came in time. */
+  private async wait(step: Step): Promise<boolean> {
     const { schedule, clock, store } = this.options;
     const { cue, atMs, plannedMs, ousters } = step;
     using limit = signalAfter(clock, plannedMs + this.patienceMs(step));
@@ -223,9 +231,9 @@ export class Cues {
       const knewLeader = store.knowsLeader;
       await (ouster && knewLeader
         ? successor(store, ouster, Math.max(cue.withinMs, leastPatienceMs), signal)
-        : this.election(signal));
+        : this.election(cue, signal));
       store.awaitedElections++;
-      if (knewLeader && !store.knowsLeader) return;
+      if (knewLeader && !store.knowsLeader) return false;
       const tookMs = (clock.now() - since) / nanosPerMs;
       const isFirstInVain = !this.hasWaitedInVain && (ousters.length > 0 ? ouster : store.elections === 0);
       if (!signal.aborted) this.slowestElectionMs = Math.max(this.slowestElectionMs ?? 0, tookMs);
@@ -242,11 +250,9 @@ export class Cues {
     let writes = cue.writes ?? 0;
     if (writes > 0) await served(store, ({ isWrite, sentAt }) => isWrite && sentAt >= since && --writes === 0, signal);
     this.floods = false;
-    const servers = new Set<NodeName>();
-    const hasEveryNode = ({ node, sentAt }: Served): boolean =>
-      sentAt >= since && servers.add(node).size >= store.usualServers.size;
-    if (cue.everyNode) await served(store, hasEveryNode, signal);
+    if (cue.everyNode) await served(store, everyNodeSince(store, since), signal);
     if (cue.thenMs) await sleep(clock, cue.thenMs, signal).catch(() => undefined);
+    return !signal.aborted;
   }
 
   /** Another restart or election may repair a cluster that hangs, and the checks after healing would then never see that. */
@@ -264,7 +270,7 @@ export class Cues {
     this.options.failovers.expire();
   }
 
-  private async election(signal: AbortSignal): Promise<void> {
+  private async election({ writes = 0 }: Cue, signal: AbortSignal): Promise<void> {
     const { store, clock } = this.options;
     const since = clock.now();
     if (!store.knowsLeader)
@@ -274,7 +280,7 @@ export class Cues {
         signal,
       );
     if (store.elections > this.electionsSeen) return;
-    await heard(signal, done => store.onElected(done));
+    await heard(signal, done => store.onElected(done, { isExact: writes <= 1 }));
   }
 }
 

@@ -46,7 +46,7 @@ import { StoreWatch } from './store-watch.ts';
 
 export interface NemesisOptions
   extends Omit<AdmissionOptions, 'links' | 'time' | 'store'>,
-    Pick<CueOptions, 'outageLimitMs'>,
+    Pick<CueOptions, 'outageLimitMs' | 'awaitsEveryNode'>,
     Pick<FailoverOptions, 'leaders'> {
   /** @default it sees no roles and no operations */
   readonly store?: StoreWatch;
@@ -169,6 +169,14 @@ export class RunningNemesis implements AsyncDisposable {
     return [...this.open.values()].flatMap(({ record }) => record.targets);
   }
 
+  /** Whether the node is being removed from the cluster, or is not yet a member again. */
+  isLeaving(node: NodeName): boolean {
+    return [...this.open.values()].some(({ record: { kind, targets } }) => {
+      const { procedure, addsMember } = faultKind(kind, this.options.ownKinds);
+      return procedure?.changes === 'members' && !addsMember && targets.includes(node);
+    });
+  }
+
   /** Aborted when the schedule reaches this time, or when the nemesis stops. */
   signalAt(timeMs: number): AbortSignal {
     const reached = new AbortController();
@@ -239,7 +247,9 @@ export class RunningNemesis implements AsyncDisposable {
     });
     if (typeof admitted === 'string') return this.skip(planned, admitted);
     // The faults that interrupt a procedure must hit whoever leads by then.
-    const stopWatching = isInterleaved(admitted) ? this.store.onElected(() => undefined) : undefined;
+    const stopWatching = isInterleaved(admitted)
+      ? this.store.onElected(() => undefined, { isExact: false })
+      : undefined;
     // A fault of which something is left holds back others for good.
     const end = this.carryOut(admitted).then(
       isUndone => (isUndone ? this.admission.leave(planned.id) : undefined),

@@ -39,6 +39,12 @@ export async function stalledKeys(
   await served(store, () => asked.every(key => keys.get(key)), AbortSignal.any([signal, limit.signal]));
 }
 
+/** A test for `served`: as many nodes have served a request as before the first fault. */
+export function everyNodeSince(store: StoreWatch, since: Nanos): (request: Served) => boolean {
+  const servers = new Set<NodeName>();
+  return ({ node, sentAt }) => sentAt >= since && servers.add(node).size >= store.usualServers.size;
+}
+
 export function served(store: StoreWatch, isLast: (request: Served) => boolean, signal: AbortSignal): Promise<void> {
   return heard(signal, done => store.onServed(request => (isLast(request) ? done() : undefined)));
 }

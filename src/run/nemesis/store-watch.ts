@@ -14,7 +14,12 @@ export interface WatchOptions {
   readonly clock: Clock;
   readonly primaries?: () => Promise<readonly NodeName[]>;
   /** Polls the roles often, until the signal is aborted. */
-  readonly watchClosely?: (signal: AbortSignal) => void;
+  readonly watchClosely?: (signal: AbortSignal, precision: Precision) => void;
+}
+
+export interface Precision {
+  /** Whether the moment of an election matters. Otherwise it may be noticed a tenth of a second late, which needs far fewer requests. */
+  readonly isExact: boolean;
 }
 
 export interface Served {
@@ -89,10 +94,10 @@ export class StoreWatch implements StoreView {
     return (await this.options.primaries?.()) ?? [];
   }
 
-  onElected(listener: (node: NodeName) => void): () => void {
+  onElected(listener: (node: NodeName) => void, precision: Precision = { isExact: true }): () => void {
     const removed = new AbortController();
     this.electionListeners.add(listener);
-    this.options.watchClosely?.(removed.signal);
+    this.options.watchClosely?.(removed.signal, precision);
     return () => {
       this.electionListeners.delete(listener);
       removed.abort();

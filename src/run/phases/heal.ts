@@ -26,7 +26,8 @@ export interface Healed extends Healing {
 }
 
 const notableBackoffMs = 2_000;
-const outageCaveat = 'the last faults were omitted, because the store served nothing although no fault was active';
+const outageCaveat =
+  'the last faults were omitted, because the store or a node served nothing although no fault was active';
 
 type Repairs = Required<Pick<RunFacts, 'errors' | 'skipped' | 'unended'>> & Omit<Healing, 'isHealed' | 'facts'>;
 

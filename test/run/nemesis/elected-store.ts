@@ -14,7 +14,7 @@ const disposable = { [Symbol.asyncDispose]: async () => undefined };
  * `electsOnReturn`: a leader is replaced when it is back.
  * `startMs`: how long the first election takes.
  * `shards`: so many leaders share the keys. With 0, any majority serves.
- * `hang`: the leader of that `election` serves nothing `forMs`, or until it is replaced.
+ * `hang`: the leader of that `election` serves nothing `forMs`, or until it is replaced. With `node`, only that one is silent.
  */
 export function runElected(store, request = {}, changes = {}) {
   const usual = { nemesis: ['elections'], timeLimit: '15s', concurrency: '2n' };
@@ -59,7 +59,9 @@ function open({ electionMs = 1_200, bug, hang, startMs = 0, electsOnReturn, firs
     !down.has(other) &&
     !cuts.some(({ from, to }) => [from, to].includes(one) && [from, to].includes(other) && one !== other);
   const hasMajority = node => 2 * nodes.filter(other => reaches(node, other)).length > nodes.length;
-  const works = node => (isLeaderless ? hasMajority(node) : !isHung && hasMajority(leader) && reaches(node, leader));
+  const isSilent = node => isHung && node === (hang?.node ?? node);
+  const works = node =>
+    isLeaderless ? hasMajority(node) : !isSilent(node) && hasMajority(leader) && reaches(node, leader);
   function update() {
     for (const node of nodes)
       if (works(node)) copies.delete(node);

@@ -142,6 +142,17 @@ test('no later round repairs a cluster that hangs, and one that is only slow get
   await fc.assert(property, { numRuns: 3 });
 });
 
+test('in an audit, no later round repairs a single node that hangs, and a slow one passes', async () => {
+  const property = fc.asyncProperty(fc.nat(), fc.constantFrom('n1', 'n2', 'n3'), async (seed, node) => {
+    const request = { seed: `${seed}`, timeLimit: '25s', rate: 20 };
+    const run = forMs => runElected({ hang: { election: 2, node, forMs } }, request, { nemesis: ['audit'] });
+    expect((await run(3_600_000)).violations).toContain('no-answer');
+    const slow = await run(15_000);
+    expect([slow.verdict, slow.facts.stakes.leaderChanges > 2]).toEqual(['pass', true]);
+  });
+  await fc.assert(property, { numRuns: 3 });
+});
+
 test('a run whose store recovers only after the time limit says that it has omitted faults', async () => {
   const { verdict, facts } = await runElected({ hang: { election: 1, forMs: 55_000 } }, { rate: 20 });
   expect([verdict, facts.caveats]).toEqual(['pass', [expect.stringContaining('served nothing')]]);
