@@ -51,7 +51,7 @@ import type { Survey } from './survey/survey.ts';
 import { Variants } from './variants/variants.ts';
 
 export interface AuditOptions extends Pick<EpisodesOptions, 'onGivenUp'> {
-  readonly pool: TurnOptions['pool'] & Pick<Pool, 'vacancy'>;
+  readonly pool: TurnOptions['pool'] & Pick<Pool, 'vacancy' | 'jobs'>;
   /** Must be the journal that `pool` writes to. */
   readonly journal: JournalWriter;
   readonly signal: AbortSignal;
@@ -82,8 +82,7 @@ export interface Share extends Pick<PlannerOptions, 'triedBefore' | 'omitted'> {
   readonly budgetMs?: number;
 }
 
-/** An episode of elections is planned for at most this share of the budget. If the user counts episodes, each is short. */
-const longestShare = 1 / 3;
+/** Of an episode of elections. If the user counts episodes, each is short. */
 const longestMs = { usual: 90_000, counted: 8_000 };
 /** A shorter audit cannot afford to begin without faults. */
 const calmStartFromMs = 120_000;
@@ -124,15 +123,12 @@ export class Audit implements EpisodeSource {
     this.share = share;
     this.data = new DataAndLoadSampler(subject);
     this.number = share.shard.index - share.shard.count;
-    const { crashStates, budgetMs = Infinity, mostEpisodes } = share;
+    const { crashStates, mostEpisodes } = share;
     this.crashStates = crashStates && new CrashStates(subject, survey, crashStates);
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), {
       ...share,
       crashStates: this.crashStates,
-      longestMs: Math.min(
-        longestShare * budgetMs,
-        subject.slower * longestMs[Number.isFinite(mostEpisodes) ? 'counted' : 'usual'],
-      ),
+      longestMs: subject.slower * longestMs[Number.isFinite(mostEpisodes) ? 'counted' : 'usual'],
     });
     this.planner.trouble.noteBugs(subject.base.known?.bugs ?? []);
     this.planner.elections.noteLeaders(firstLeaders(subject));
@@ -184,7 +180,7 @@ export class Audit implements EpisodeSource {
       await replayBaseline(this.subject, this.survey, { ...options, stops: { wrapUp: noNewRuns } });
       return void (await this.takeCrashTurn({ forMs: Infinity }));
     }
-    const feedback = new Feedback(this.planner.trouble, this.survey);
+    const feedback = new Feedback(this.planner, this.survey);
     const noteLeader = leaderNotice(this.subject, options.onNotice);
     const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
       this.shrink(lead, { ...options, budgetMs }),
@@ -211,7 +207,7 @@ export class Audit implements EpisodeSource {
       const found = feedback.take(execution);
       const suspects = (found && suspectsOf(outcome, found.signature)) ?? [];
       const leads = found ? [{ ...found, execution, planned, suspects }] : [];
-      queue.add(leads, { hasBreadth: this.planner.recipes.hasBreadth });
+      queue.add(leads, { hasBreadth: this.planner.recipes.hasBreadth, mustWait: this.planner.lacksBreadth });
     };
     try {
       await replayBaseline(this.subject, this.survey, { ...options, onOutcome, stops: { discard: ending.discard } });
@@ -239,6 +235,9 @@ export class Audit implements EpisodeSource {
     return {
       run: (each, noNewRuns) => variants.run(each, noNewRuns, onExcused),
       vacancy: () => options.pool.vacancy(),
+      get jobs() {
+        return options.pool.jobs;
+      },
       get freeJobs() {
         return options.pool.freeJobs;
       },
@@ -249,6 +248,7 @@ export class Audit implements EpisodeSource {
   private async nextEpisode(): Promise<Chosen<Episode> | null> {
     await this.options?.pool.vacancy();
     await this.variants?.examined;
+    this.planner.jobs = this.options?.pool.jobs ?? 1;
     for (let turn = this.planner.next(); turn; turn = this.planner.next()) {
       if (isEpisode(turn)) return turn;
       this.planner.settle(turn, await this.takeCrashTurn(turn));

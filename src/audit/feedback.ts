@@ -6,11 +6,14 @@ import { symptomOf } from '../diagnosis/signature.ts';
 import { type Execution, isCrashState, type Sighting } from '../journal/execution.ts';
 import { isConclusive, isRoutine } from '../verdict/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
+import type { Breadth } from './planner/breadth.ts';
+import type { Planner } from './planner/planner.ts';
 import type { Region, Trouble } from './planner/trouble.ts';
 import type { Survey } from './survey/survey.ts';
 
 export class Feedback {
   private readonly trouble: Trouble;
+  private readonly breadth: Breadth;
   private readonly workingKinds = new Set<string>();
   private hasLastStarted = false;
   private readonly survey: Survey;
@@ -18,8 +21,9 @@ export class Feedback {
   private readonly strikes = new Map<string, number>();
   private readonly known: { readonly symptom: string; readonly kinds: string[] }[] = [];
 
-  constructor(trouble: Trouble, survey: Survey) {
+  constructor({ trouble, breadth }: Pick<Planner, 'trouble' | 'breadth'>, survey: Survey) {
     this.trouble = trouble;
+    this.breadth = breadth;
     this.survey = survey;
   }
 
@@ -36,6 +40,7 @@ export class Feedback {
     else if (execution.alongside === undefined) this.noteTrouble(execution);
     else if (execution.end === 'not-started' && this.hasLastStarted) this.strike({ workload }, execution);
     const effective = execution.begun.filter(each => each.effective > 0).map(each => each.plannedAs ?? each.kind);
+    if (execution.planned.length > 0) this.breadth.noteRun(workload, { hadFault: effective.length > 0 });
     if (execution.contradicted.includes('recovery')) this.trouble.noteNoRecovery(effective, this.survey.space);
     else if (effective.length > 0 && execution.held.length > 0 && execution.violations.length === 0)
       this.trouble.notePass();

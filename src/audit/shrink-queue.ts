@@ -33,14 +33,17 @@ export class ShrinkQueue<T extends Identified> {
     this.shrink = shrink;
   }
 
-  /** Called after every episode. `hasBreadth`: every workload and fault kind has had its turn. */
-  add(items: readonly T[], { hasBreadth }: { readonly hasBreadth: boolean }): void {
+  /** Called after every episode. `hasBreadth`: every workload and fault kind has had its turn. `mustWait`: some workload has not even met a fault. */
+  add(
+    items: readonly T[],
+    { hasBreadth, mustWait }: { readonly hasBreadth: boolean; readonly mustWait?: boolean },
+  ): void {
     for (const item of items) {
       if (signaturesOf(item).some(signature => this.open.has(identityOf({ ...item, signature })))) continue;
       this.open.add(identityOf(item));
       this.held.push(item);
     }
-    if (hasBreadth || this.isLate()) this.release();
+    if (!mustWait && (hasBreadth || this.isLate())) this.release();
   }
 
   /** Shrinks what is left. */

@@ -14,7 +14,8 @@ import { storePromises } from '../config/store-promises.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { auditNemesis } from '../base/names.ts';
 import { asSentBy } from '../run/carried-out.ts';
-import type { CutShape } from '../history/liveness.ts';
+import { type CutShape, cutShapes } from '../history/liveness.ts';
+import { isAskedFor } from '../run/liveness/cuts.ts';
 import { mixOf } from '../run/mix/mix-plan.ts';
 import { describeSystem, type Plan, type PlannedRun, patientTimeoutMs } from '../run/plan.ts';
 import type { StoreFacts } from '../survey/facts.ts';
@@ -120,6 +121,8 @@ export async function planFor(
 
 const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: number }>> = {
   usual: { rate: 1, clients: 1 },
+  // Clients cost nothing while they wait, and each node needs some that are not stuck in a write.
+  light: { rate: 0.6, clients: 3 },
   crowded: { rate: 2, clients: 3 },
   busy: { rate: 5, clients: 2 },
   saturated: { rate: 0, clients: 4 },
@@ -138,6 +141,7 @@ export async function planEpisode(
 ): Promise<PlannedRun> {
   const { alongside = [], nodes } = episode;
   const own = await planWorkload(subject, episode, over);
+  const rateShare = Math.min(1, (episode.load === 'light' ? loads.light.rate : rateAlongside) / alongside.length);
   const share = Math.max(2, Math.min(leastClients, Math.floor(clientsAlongside / alongside.length)));
   const others = await Promise.all(
     alongside.map(async workload => {
@@ -152,13 +156,15 @@ export async function planEpisode(
       const concurrency = Math.min(plan.concurrency, Math.max(least, workload.rank === 1 ? leastClients : share));
       return {
         ...plan,
-        rate: Math.ceil(plan.rate * Math.min(1, rateAlongside / alongside.length)),
+        rate: Math.ceil(plan.rate * rateShare),
         concurrency,
         batchSize: concurrency,
       };
     }),
   );
-  return { ...own, tuning: episode.tuning, spentCuts: subject.spentCuts, plan: mixOf([own.plan, ...others]) };
+  // The cuts of the quorum proof test the store's design, not what this episode has left, so the heavier episodes are enough.
+  const spentCuts = episode.load === 'light' && !isAskedFor(own.plan) ? new Set(cutShapes) : subject.spentCuts;
+  return { ...own, tuning: episode.tuning, spentCuts, plan: mixOf([own.plan, ...others]) };
 }
 
 async function planWorkload(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { electionTurns } from '../../src/audit/planner/election-turns.ts';
 import { omittedIn } from '../../src/audit/planner/omitted.ts';
 import { Planner } from '../../src/audit/planner/planner.ts';
 import { shareOf, sourceNames } from '../../src/audit/planner/shares.ts';
@@ -12,7 +13,7 @@ import { survey } from '../../src/audit/survey/survey.ts';
 import { Random } from '../../src/base/random.ts';
 import { sum } from '../../src/base/sum.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
-import { roundNames, usualRounds } from '../../src/fault/rounds/rounds.ts';
+import { roundNames } from '../../src/fault/rounds/rounds.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { recipesIn, recipesTried } from '../../src/journal/nights/recipes.ts';
 
@@ -89,20 +90,22 @@ test('an audit keeps the overlap that a nemesis asks for', async () => {
   }
 });
 
-test('wherever episodes end, every round begins once, in its order', () => {
+test('wherever episodes end, every round begins, and the first ones in their order', () => {
   const omitted = sourceNames.filter(name => name !== 'elections');
   fc.assert(
     fc.property(fc.nat(), fc.array(fc.nat(40), { maxLength: 8 }), (seed, ends) => {
       const planner = new Planner(etcd, Random.fromSeed(seed), { omitted });
       const played = [];
-      for (let turn = 0; played.length < usualRounds.length; turn++) {
+      for (let turn = 0; turn < ends.length + electionTurns.later.length; turn++) {
         const episode = planner.next();
         const begun = episode.schedule.toSorted((one, other) => one.beginMs - other.beginMs).slice(0, ends[turn]);
         const reached = new Set(begun.map(({ beginMs }) => episode.rounds.findLast(round => round.afterMs < beginMs)));
         played.push(...[...reached].flatMap(round => round?.name ?? []));
         planner.elections.noteEnd(episode, new Set(begun.map(({ id }) => id)));
       }
-      expect(played.slice(0, usualRounds.length)).toEqual(usualRounds);
+      const { first, deck } = electionTurns;
+      expect(played.slice(0, first.opening.length)).toEqual(first.opening);
+      expect(new Set(played)).toEqual(new Set([...first.opening, ...deck]));
     }),
     { numRuns: 20 },
   );
@@ -148,7 +151,8 @@ test('ten minutes reach the random search', () => {
 // The last number is what an episode of the store took beyond 1.3 times its plan, in audits on two cores.
 test.each([
   [6, 'etcd', 12_000],
-  [7, 'nats', 16_000],
+  // Four of its workloads need a cluster to themselves, and each gets an episode every night.
+  [9, 'nats', 16_000],
   [6, 'postgres', 9_000],
 ])('%i nights of ten minutes reach every workload and fault kind of %s', async (count, system, overheadMs) => {
   const costOf = ({ timeLimitMs }) => 1.3 * timeLimitMs + overheadMs;

@@ -7,7 +7,7 @@ import { type Episode, type Move, nameOf } from './space.ts';
 
 /** Starting, settling and stopping a cluster. */
 export const overheadMs = 5_000;
-const loadCosts = { usual: 1, crowded: 1.05, busy: 1.15, saturated: 1.5 } as const;
+const loadCosts = { usual: 1, light: 1, crowded: 1.05, busy: 1.15, saturated: 1.5 } as const;
 
 export class Coverage {
   private readonly counts = new Map<string, number>();

@@ -6,11 +6,12 @@ import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import type { LeaderCount } from '../../base/stakes.ts';
 import { scaled } from '../../fault/fault.ts';
-import { leaderlessRounds, procedureRound, type RoundName, usualRounds } from '../../fault/rounds/rounds.ts';
+import { procedureRound, type RoundName } from '../../fault/rounds/rounds.ts';
 import { dealer, scheduleRounds } from '../../fault/rounds/schedule.ts';
 import type { Step } from '../../fault/rounds/script.ts';
 import { randomTuning, usualSetup } from './candidates.ts';
 import { generalRank } from './choices.ts';
+import type { ElectionTurn, TurnTable } from './election-turns.ts';
 import { peersOf } from './mixes.ts';
 import type { Context, Source } from './source.ts';
 import {
@@ -24,53 +25,52 @@ import {
   type WorkloadChoice,
 } from './space.ts';
 
-/** The episodes grow, so that the first result comes early. The first has room for duels, since a hang is slow to prove. */
-const firstMs = 30_000;
 const tailMs = 700;
-/** Further workloads take turns alongside. Each has its clients, its final reads and its checks. */
-const guests = 2;
 /** Without one leader, the next write is no sign that the store has noticed a cut. This outlasts a quick failure detector. */
 const leastCutMs = 2_000;
-/** The first round hits every node in turn, and so shows whether the store has a hidden leader. */
-const allRounds = usualRounds.toSpliced(1, 0, ...leaderlessRounds);
 
 export class Elections implements Source {
   /** The decks last for the whole audit, so that short episodes together have every round. */
   private readonly deal: ReturnType<typeof dealer>;
   private readonly dealLeaderless: ReturnType<typeof dealer>;
-  private readonly longestMs: number;
-  /** Its rounds, unless the user names others. Procedures have a source of their own. */
-  private readonly usual: readonly RoundName[];
-  private turn = 0;
+  private readonly longestMs: () => number;
+  private readonly table: TurnTable;
+  private drawn = 0;
   private hasOneLeader = true;
-  /** The rounds that earlier episodes did not reach. They come first. */
+  /** Openings, and the rounds that earlier episodes did not reach. They come before the deck. */
   private readonly postponed: RoundName[] = [];
 
-  constructor(random: Random, longestMs = 90_000, usual = usualRounds) {
-    this.usual = usual;
+  constructor(table: TurnTable, random: Random, longestMs: () => number) {
+    this.table = table;
     // A slow store may get only one episode, so chance must not decide which rounds that has.
-    this.deal = dealer(random, usualRounds.length);
+    this.deal = dealer(random, Infinity);
     this.dealLeaderless = dealer(random.fork('leaderless'), Infinity);
     this.longestMs = longestMs;
   }
 
   next(context: Context): Episode | null {
     const { space, random, allows, omits } = context;
-    const setup = this.setupFor(context);
+    const { table, hasOneLeader } = this;
+    const turn = this.drawn === 0 ? table.first : present(table.later[(this.drawn - 1) % table.later.length]);
+    const setup = this.setupFor(turn, context);
     const nodes = setup && space.replicas?.[setup.nodes];
-    const { hasOneLeader } = this;
-    const { names: asked = hasOneLeader ? this.usual : allRounds, ...aim } = space.rounds ?? {};
-    const wanted = asked.filter(name => (name === procedureRound) === this.usual.includes(procedureRound));
-    const names = wanted.filter(name => !omits(name) && (name !== 'catch-up' || space.loads.includes('saturated')));
+    const { names: asked, ...aim } = space.rounds ?? {};
+    const isWanted = (name: RoundName): boolean =>
+      (name === procedureRound) === table.deck.includes(procedureRound) &&
+      !omits(name) &&
+      (name !== 'catch-up' || space.loads.includes('saturated'));
+    const names = (asked ?? (hasOneLeader ? table.deck : table.leaderless)).filter(isWanted);
     if (!setup || !nodes || nodes.length < 2 || names.length === 0) return null;
 
-    // Delays may need another network, and so another cluster than that of the survey.
-    const hasDelays = (this.turn % 3 !== 0 || wanted.includes('slow-down')) && !omits('delays');
+    if (hasOneLeader && !asked)
+      this.postponed.push(...turn.opening.filter(name => isWanted(name) && !this.postponed.includes(name)));
+    const needsDelays = names.includes('slow-down') || asked?.includes('short-terms');
+    const hasDelays = (turn.hasSlowLinks || needsDelays) && !omits('delays');
     const moveFor = (step: Step): Move | undefined =>
       step.kind === 'delay' && !hasDelays ? undefined : moveLike(step, setup, space);
     // A store with a hidden leader skips the added rounds' time, and must get as many of the others.
-    const room = asked === allRounds && this.turn === 0 ? 2 : 1;
-    const lengthMs = room * Math.min(this.longestMs, firstMs * space.slower * 2 ** this.turn);
+    const room = !asked && turn === table.first && names.includes('split') ? 2 : 1;
+    const lengthMs = room * Math.min(this.longestMs(), 1_000 * turn.seconds * space.slower);
     const slowly = (timeMs: number): number => Math.round(timeMs * space.slower);
     const rounds: PlannedRound[] = [];
     const drafts = scheduleRounds({
@@ -93,8 +93,7 @@ export class Elections implements Source {
     const moves = drafts.map(draft => present(moveFor(draft)));
     const endMs = Math.max(...drafts.map(draft => draft.endMs));
     // A cluster keeps working under a mild fault, such as duplicated messages, so that one can last throughout.
-    const mild =
-      this.turn % 3 === 2 ? space.moves.filter(move => move.isMild && canMix(move) && fits(move, setup)) : [];
+    const mild = turn.isVaried ? space.moves.filter(move => move.isMild && canMix(move) && fits(move, setup)) : [];
     const background = space.spacing.atOnce > 1 ? random.fork('mild').shuffle(mild).slice(0, 1) : [];
     const throughout = background.map(move => ({ beginMs: 0, endMs, kind: move.kind, ...move.aim }));
     const all = [...drafts.map(draft => ({ ...draft, ...aim })), ...throughout];
@@ -103,10 +102,10 @@ export class Elections implements Source {
       schedule: all.map((draft, at) => scaled({ id: at + 1, ...draft }, slowly)),
       moves: [...moves, ...background],
       timeLimitMs: slowly(endMs + tailMs),
-      alongside: witnesses(setup.workload, space, random),
+      alongside: witnesses(setup.workload, turn, context),
       rounds,
     };
-    this.turn++;
+    this.drawn++;
     return allows(episode) ? episode : null;
   }
 
@@ -122,9 +121,7 @@ export class Elections implements Source {
     this.postponed.unshift(...missed.map(({ name }) => name));
   }
 
-  /** In the smallest cluster that has a majority, one node's mistake is least likely to be outvoted. Some mistakes need five nodes. */
-  private setupFor({ space, random }: Context): Setup | null {
-    const { turn } = this;
+  private setupFor(turn: ElectionTurn, { space, random }: Context): Setup | null {
     const general = space.workloads
       .filter(({ needsFault }) => !needsFault)
       .toSorted((one, other) => generalRank(one) - generalRank(other) || Number(isKeyed(other)) - Number(isKeyed(one)));
@@ -134,14 +131,15 @@ export class Elections implements Source {
     const others = general.filter(
       each => each !== best && (each.rank === 1 || each.group !== best.group || !each.group),
     );
-    const workload = turn % 3 === 2 && others.length > 0 ? this.deal('workload', others) : best;
+    const workload = turn.isVaried && others.length > 0 ? this.deal('workload', others) : best;
     const usual = usualSetup(space, workload);
-    const wanted = turn === 0 ? usual.nodes : turn % 4 === 2 ? 5 : 3;
+    // Without one leader, races between clients find more than changes of leader do.
+    const load = this.hasOneLeader ? turn.load : 'crowded';
     return {
       ...usual,
-      nodes: space.nodeCounts.includes(wanted) ? wanted : usual.nodes,
-      load: space.loads.length > 1 ? 'crowded' : 'usual',
-      tuning: turn === 0 ? {} : randomTuning(space, random.fork('tuning')),
+      nodes: space.nodeCounts.find(count => count === turn.nodes) ?? usual.nodes,
+      load: space.loads.length > 1 ? load : 'usual',
+      tuning: turn.nodes === 'usual' ? {} : randomTuning(space, random.fork('tuning')),
     };
   }
 }
@@ -155,7 +153,11 @@ function moveLike({ kind, parameters, target }: Step, setup: Setup, { moves, rou
   return like && own.every(mixes) ? { ...like, aim: { target, parameters } } : undefined;
 }
 
-function witnesses(workload: WorkloadChoice, space: Space, random: Random): readonly WorkloadChoice[] {
+function witnesses(
+  workload: WorkloadChoice,
+  { guests }: ElectionTurn,
+  { space, random }: Context,
+): readonly WorkloadChoice[] {
   const peers = peersOf(workload, space);
   const keeping = peers.filter(({ keepsEveryWrite }) => keepsEveryWrite);
   const fixed = [

@@ -3,14 +3,15 @@
  * known trouble sets, and lets the modifiers change the episode. It is pure: the space, the seed and the feedback decide everything.
  */
 import type { Random } from '../../base/random.ts';
-import { procedureRound } from '../../fault/rounds/rounds.ts';
 import { onlyShard, type Shard } from '../../orchestrator/episodes/draw.ts';
 import { Recipes } from '../recipes/recipes.ts';
+import { Breadth } from './breadth.ts';
 import { overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
+import { electionTurns, procedureTurns } from './election-turns.ts';
 import { Elections } from './elections.ts';
 import { modified } from './modifiers.ts';
-import { type SourceName, shareOf, sourceNames } from './shares.ts';
+import { priceOf, type SourceName, shareOf, sourceNames } from './shares.ts';
 import { type Context, isEpisode, type Source, type Turn } from './source.ts';
 import { type Episode, isReplicated, type Move, type Space } from './space.ts';
 import { Swarms } from './swarms.ts';
@@ -20,8 +21,10 @@ import { Volleys } from './volleys.ts';
 export interface PlannerOptions {
   /** Shards divide the recipes among them, and draw different episodes otherwise. */
   readonly shard?: Shard;
-  /** The planned length of one episode of elections at most. @default 90 s */
+  /** The planned length of one episode of elections at most. @default that of its table */
   readonly longestMs?: number;
+  /** @default there is time for everything */
+  readonly budgetMs?: number;
   /** The recipes of earlier nights, the oldest first. */
   readonly triedBefore?: readonly string[];
   /** See `omitted.ts`. */
@@ -34,35 +37,54 @@ export type Chosen<T extends Turn = Turn> = T & { readonly source: SourceName };
 
 /** About how long an episode takes, with the start of its cluster and the reading back. */
 const usualTurnMs = { replicated: 30_000, single: 12_000 };
+/** An episode of rounds is planned for at most this share of the time of all jobs. It may take twice as long. */
+const longestShare = 1 / 4;
+/** The same on a single job, while workloads wait for their first fault. */
+const beforeBreadthMs = 40_000;
 
 export class Planner {
   readonly trouble = new Trouble();
   readonly recipes: Recipes;
   readonly elections: Elections;
   readonly discoveries = new Discoveries();
+  readonly breadth = new Breadth();
+  /** How many episodes run at once. */
+  jobs = 1;
   /** Whether the next episode must be without faults, so that no fault is blamed for a bug that needs none. */
   beginsCalmly = false;
   private readonly space: Space;
   private readonly random: Random;
   private readonly omitted: readonly string[];
+  /** Shards divide the workloads among them by their recipes. */
+  private readonly seeksBreadth: boolean;
   private readonly swarms = new Swarms();
   private readonly sources: Readonly<Record<SourceName, Source | undefined>>;
   private readonly spentMs = new Map<string, number>();
   private last: Episode | null = null;
-  /** The opening episode without faults costs no source anything, or a slow start would starve the recipes. */
-  private calm: Chosen | null = null;
+  /** The opening without faults and the episodes for breadth cost no source anything, or they would starve the recipes. */
+  private readonly free = new WeakSet<Chosen>();
   private drawn = 0;
 
   constructor(space: Space, random: Random, options: PlannerOptions = {}) {
-    const { shard = onlyShard, longestMs, triedBefore, omitted = [], crashStates } = options;
+    const { shard = onlyShard, budgetMs = Infinity, triedBefore, omitted = [], crashStates } = options;
+    const longestMs = (): number => {
+      const shareMs = Math.min(options.longestMs ?? Infinity, longestShare * this.jobs * budgetMs);
+      return this.lacksBreadth && this.jobs === 1 ? Math.min(shareMs, beforeBreadthMs) : shareMs;
+    };
     this.space = space;
     this.random = random.fork('shard', shard.index);
     this.omitted = omitted;
+    this.seeksBreadth =
+      isReplicated(space) &&
+      shard.count === 1 &&
+      !space.rounds &&
+      !space.followsNemesis &&
+      !omitted.includes('recipes');
     this.recipes = new Recipes(space, { shard, triedBefore });
-    this.elections = new Elections(this.random.fork('elections'), longestMs);
+    this.elections = new Elections(electionTurns, this.random.fork('elections'), longestMs);
     this.sources = {
       elections: this.elections,
-      procedures: new Elections(this.random.fork('procedures'), longestMs, [procedureRound]),
+      procedures: new Elections(procedureTurns, this.random.fork('procedures'), longestMs),
       recipes: this.recipes,
       'crash-states': crashStates,
       volleys: new Volleys(),
@@ -76,12 +98,12 @@ export class Planner {
     const random = this.random.fork(this.drawn++);
     const avoidsTriggers = this.trouble.avoidsTriggers(random.fork('avoid'));
     const turn = this.draw(random, avoidsTriggers) ?? (avoidsTriggers ? this.draw(random, false) : null);
-    if (turn && turn !== this.calm) this.spend(turn.source, this.estimateMs(turn));
+    if (turn && !this.free.has(turn)) this.spend(turn.source, this.estimateMs(turn));
     return turn;
   }
 
   settle(turn: Chosen, measuredMs: number): void {
-    if (turn !== this.calm) this.spend(turn.source, measuredMs - this.estimateMs(turn));
+    if (!this.free.has(turn)) this.spend(turn.source, measuredMs - this.estimateMs(turn));
   }
 
   /** Continues after these runs of an earlier planner. */
@@ -106,6 +128,11 @@ export class Planner {
     return this.recipes.firstPassMs(context) / shareOf('recipes', this.space);
   }
 
+  /** Whether a workload still waits for its first fault. */
+  get lacksBreadth(): boolean {
+    return this.seeksBreadth && this.breadth.next(this.contextFor(this.random.fork('estimate'), false)) !== null;
+  }
+
   /** `features` describe what the system did; see `behaviour.ts`. */
   learn(episode: Episode, features: Iterable<string>, discovered: readonly Move[] = []): void {
     this.discoveries.add(episode, discovered);
@@ -118,7 +145,12 @@ export class Planner {
     if (context.space.workloads.length === 0 || (avoidsTriggers && context.space.moves.length === 0)) return null;
     const calm = this.beginsCalmly ? this.recipes.calm(context) : null;
     this.beginsCalmly = false;
-    if (calm) return (this.calm = this.finish({ ...calm, source: 'recipes' }, context));
+    if (calm) return this.finishFree(calm, context);
+    const overdue =
+      this.seeksBreadth &&
+      this.breadth.isDue &&
+      (this.breadth.next(context) ?? this.breadth.next(this.contextFor(random, false)));
+    if (overdue) return this.finishFree(overdue, context);
     for (const source of this.dueSources()) {
       const turn = this.sources[source]?.next(context);
       if (turn) return isEpisode(turn) ? this.finish({ ...turn, source }, context) : { ...turn, source };
@@ -131,7 +163,8 @@ export class Planner {
     const episodeMs = usualTurnMs[isReplicated(this.space) ? 'replicated' : 'single'] * this.space.slower;
     const dueAt = (name: SourceName): number => {
       const usualMs = this.sources[name]?.usualMs ?? episodeMs;
-      return ((this.spentMs.get(name) ?? 0) + usualMs / 2) / shareOf(name, this.space, this.omitted);
+      const spentMs = (this.spentMs.get(name) ?? 0) + usualMs / 2;
+      return (priceOf(name, this.space, this.jobs) * spentMs) / shareOf(name, this.space, this.omitted);
     };
     const due = sourceNames.filter(name => !this.omitted.includes(name)).map(name => ({ name, at: dueAt(name) }));
     return due
@@ -140,11 +173,18 @@ export class Planner {
       .map(({ name }) => name);
   }
 
+  private finishFree(recipe: Episode, context: Context): Chosen<Episode> {
+    const episode = this.finish({ ...recipe, source: 'recipes' }, context);
+    this.free.add(episode);
+    return episode;
+  }
+
   private finish(drawn: Chosen<Episode>, context: Context): Chosen<Episode> {
     const allows: Context['allows'] = each =>
       context.allows(each) && (each.workload === drawn.workload || !this.trouble.spoilsMix(each));
     const episode = { ...modified(drawn, { ...context, allows }), source: drawn.source };
     this.last = episode;
+    this.breadth.noteDrawn(episode);
     this.swarms.noteDrawn(episode);
     // A procedure that is interrupted may never complete, so it still needs its own recipe.
     if (drawn.source !== 'procedures') this.recipes.noteDrawn(episode);

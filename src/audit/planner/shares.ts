@@ -40,3 +40,17 @@ export function shareOf(source: SourceName, space: Space, omitted: readonly stri
   if (source === 'elections') return usual * (1 - yieldedToProcedures * portion);
   return source === 'volleys' ? Math.max(usual, 1 / Math.max(1, kindsIn(space.moves).length)) : usual;
 }
+
+/** About so many clusters under rounds need as much CPU time as one under the other sources. */
+const roundsPerEpisode = 4;
+
+/**
+ * What a second on one job counts for. Rounds mostly wait for the store's timers, so the jobs beyond the second go to them, until the
+ * shares are those of CPU time. A turn of crash states holds up every job.
+ */
+export function priceOf(source: SourceName, space: Space, jobs: number): number {
+  if (!isReplicated(space)) return 1;
+  const clusters = Math.min(roundsPerEpisode, Math.max(1, jobs - 1));
+  if (source === 'crash-states') return jobs / clusters;
+  return source === 'elections' || source === 'procedures' ? 1 / clusters : 1;
+}

@@ -36,7 +36,7 @@ export interface Space {
   readonly isNarrowed?: boolean;
 }
 
-export type Load = 'usual' | 'crowded' | 'busy' | 'saturated';
+export type Load = 'usual' | 'light' | 'crowded' | 'busy' | 'saturated';
 
 export interface WorkloadChoice {
   readonly name: string;

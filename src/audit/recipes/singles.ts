@@ -33,20 +33,28 @@ export function workloadSingles(space: Space): readonly Recipe[] {
       isAlone,
     };
     if (peersOf(workload, space).length > 0) return isAlone && space.isNarrowed ? [] : [calm];
-    const moves = commonFaults(workload, space);
-    const layout = { atOnce: space.spacing.atOnce };
-    const storm = { name: `${name} under common faults`, rank: rank + 0.1, workload: name, moves, layout };
-    if (moves.length === 0) return [calm];
+    const storm = underCommonFaults(workload, space);
+    if (storm.moves.length === 0) return [calm];
     return at === 0 ? [calm, storm] : [storm];
   });
 }
 
-function commonFaults(workload: WorkloadChoice, { moves, nodeCounts: [nodes = 1] }: Space): readonly Move[] {
+/** With so many variants of each kind. */
+export function underCommonFaults(workload: WorkloadChoice, space: Space, variants = 2): Recipe {
+  const { name, rank } = workload;
+  const moves = inTurns(commonFaults(workload, space), variants);
+  const layout = { atOnce: space.spacing.atOnce };
+  return { name: `${name} under common faults`, rank: rank + 0.1, workload: name, moves, layout };
+}
+
+function commonFaults(
+  workload: WorkloadChoice,
+  { moves, nodeCounts: [nodes = 1] }: Space,
+): readonly (readonly Move[])[] {
   const usable = moves.filter(move => move.rank === 1 && canMix(move) && !move.when && fits(move, { nodes, workload }));
-  const kinds = ['partition', 'crash', 'pause'].flatMap(name =>
+  return ['partition', 'crash', 'pause'].flatMap(name =>
     kindsIn(usable.filter(({ family }) => family === name)).slice(0, 1),
   );
-  return inTurns(kinds, 2);
 }
 
 export function faultSingles(space: Space): readonly Recipe[] {

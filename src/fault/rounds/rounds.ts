@@ -36,13 +36,15 @@ export const rounds = {
   split: splits,
   'slow-down': slowDown,
   'long-absence': longAbsence,
+  relay,
+  'short-terms': shortTerms,
 } as const satisfies Record<string, (context: RoundContext) => void>;
 /** See `procedures.ts`. */
 export const procedureRound = 'procedures';
 export type RoundName = keyof typeof rounds | typeof procedureRound;
 export const roundNames = [...Object.keys(rounds), procedureRound] as readonly string[] as [RoundName, ...RoundName[]];
 
-/** The rounds of an audit. They are those of `nemesis/elections.yaml`. */
+/** The rounds of `nemesis/elections.yaml`. */
 export const usualRounds: readonly RoundName[] = [
   ...(['isolate-leader', 'pause-leader', 'kill-leader', 'catch-up', 'rotation', 'duel'] as const),
   ...(['duel', 'chase', 'catch-up', 'duel', 'random', 'duel', 'chase', 'duel', 'random', 'chase'] as const),
@@ -138,6 +140,45 @@ function duel(context: RoundContext): void {
     script.end(earlier);
   }
   script.until(elected({ writes: 1 }), electionMs);
+  script.end(ousted);
+}
+
+/**
+ * Each leader hands on after a few writes, and the one before it returns without them. Nothing restarts and the cluster never rests, so no
+ * round has more changes of leader for its time.
+ */
+function relay({ script, random, deal }: RoundContext): void {
+  if (!script.allows(reset(leader))) return;
+  let ousted: Begun = null;
+  for (let left = 8; left > 0; left--) {
+    const earlier = ousted;
+    ousted = script.begin(reset(leader));
+    script.end(earlier);
+    script.until(elected({ writes: deal('writes', [2, 3, 5]), thenMs: random.integer(0, 100) }), electionMs);
+  }
+  script.end(ousted);
+}
+
+/**
+ * Each new leader is cut off after its first few packets, and the one before it returns. All links are equally slow, and a cut drops what is
+ * under way. So the time of the cut says how many round trips the leader completes, whatever its protocol. Every second one completes none.
+ */
+function shortTerms(context: RoundContext): void {
+  const { script, random, deal, overlap } = context;
+  const delayMs = random.integer(60, 80);
+  const slow: Step = { kind: 'delay', target: 'all', parameters: { delayMs, jitterMs: 0 }, ifUnavailable: 'omit' };
+  if (!overlap || ![slow, reset(leader)].every(script.allows)) return;
+  script.begin(slow);
+  cutSpares(context);
+  script.wait(300);
+  let ousted = script.begin(reset(leader));
+  for (const roundTrips of [0, deal('round trips', [1, 2, 3])]) {
+    script.until({ ...elected({ thenMs: 2 * delayMs * roundTrips }), trickles: true }, electionMs);
+    const earlier = ousted;
+    ousted = script.begin(reset(leader));
+    script.end(earlier);
+  }
+  script.until(elected({ writes: 3, thenMs: 200 }), electionMs);
   script.end(ousted);
 }
 

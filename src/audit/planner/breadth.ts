@@ -1,0 +1,42 @@
+/**
+ * Sees to it that every workload of a replicated store meets a fault early in an audit. One episode of elections can
+ * take minutes, so the shares alone would leave some workloads out of a short audit.
+ */
+import { episodeOf } from '../recipes/recipe.ts';
+import { underCommonFaults } from '../recipes/singles.ts';
+import type { Context } from './source.ts';
+import type { Episode } from './space.ts';
+
+/** A workload that never meets a fault must not take the whole audit. */
+const mostMisses = 2;
+
+export class Breadth {
+  /** Set by the first recipe with faults, which takes most workloads along anyway. */
+  isDue = false;
+  /** The workloads that have met a fault, and those for which one is planned. */
+  private readonly tested = new Set<string>();
+  private readonly planned = new Set<string>();
+  private readonly misses = new Map<string, number>();
+
+  /** Null if no workload waits. */
+  next(context: Context): Episode | null {
+    const { space } = context;
+    const waiting = space.workloads.filter(({ name }) => !this.tested.has(name) && !this.planned.has(name));
+    const episodes = waiting.flatMap(workload => episodeOf(underCommonFaults(workload, space, 1), context) ?? []);
+    return episodes.find(({ moves }) => moves.length > 0) ?? null;
+  }
+
+  noteDrawn({ workload, alongside = [], moves, recipe }: Episode): void {
+    if (moves.length === 0) return;
+    this.isDue ||= recipe !== undefined;
+    for (const { name } of [workload, ...alongside]) this.planned.add(name);
+  }
+
+  /** For each run that was planned with faults. */
+  noteRun(workload: string, { hadFault }: { readonly hadFault: boolean }): void {
+    if (hadFault) return void this.tested.add(workload);
+    const misses = (this.misses.get(workload) ?? 0) + 1;
+    this.misses.set(workload, misses);
+    if (misses < mostMisses) this.planned.delete(workload);
+  }
+}

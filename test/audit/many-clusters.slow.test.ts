@@ -1,0 +1,86 @@
+/** What the planner does with many jobs, and with one. Nothing is started. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { electionTurns } from '../../src/audit/planner/election-turns.ts';
+import { Planner } from '../../src/audit/planner/planner.ts';
+import { ShrinkQueue } from '../../src/audit/shrink-queue.ts';
+import { subjectOf } from '../../src/audit/subject.ts';
+import { survey } from '../../src/audit/survey/survey.ts';
+import { Random } from '../../src/base/random.ts';
+import { sum } from '../../src/base/sum.ts';
+
+const spaceOf = async system => (await survey(await subjectOf('', { seed: '1', system }), {})).space;
+const etcd = await spaceOf('etcd');
+
+function episodesOf(space, { jobs, seed, budgetMs = 300_000, onEpisode = () => undefined }) {
+  const planner = new Planner(space, Random.fromSeed(seed), { budgetMs });
+  Object.assign(planner, { jobs, beginsCalmly: true });
+  const freeAtMs = Array.from({ length: jobs }, () => 0);
+  const episodes = [];
+  for (let atMs = 0; atMs < budgetMs; atMs = Math.min(...freeAtMs)) {
+    const episode = planner.next();
+    const ms = 1.3 * episode.timeLimitMs + 10_000;
+    freeAtMs[freeAtMs.indexOf(atMs)] += ms;
+    episodes.push({ ...episode, atMs, ms });
+    planner.settle(episode, ms);
+    onEpisode(episode, planner);
+  }
+  return episodes;
+}
+
+const namesIn = ({ workload, alongside, moves }) =>
+  moves.length > 0 ? [workload, ...alongside].map(({ name }) => name) : [];
+
+test('with six jobs, every round begins in the first minute', () => {
+  const property = fc.property(fc.nat(), seed => {
+    const early = episodesOf(etcd, { jobs: 6, seed }).flatMap(({ rounds = [], atMs }) =>
+      rounds.filter(({ afterMs }) => atMs + afterMs < 60_000).map(({ name }) => name),
+    );
+    expect(new Set(early)).toEqual(new Set([...electionTurns.first.opening, ...electionTurns.deck, 'procedures']));
+  });
+  fc.assert(property, { numRuns: 5 });
+});
+
+test('further jobs go to rounds, but take no time from the other sources', () => {
+  const property = fc.property(fc.nat(), fc.integer({ min: 6, max: 12 }), (seed, many) => {
+    const othersMs = jobs =>
+      sum(episodesOf(etcd, { jobs, seed, budgetMs: 600_000 }).map(({ rounds, ms }) => (rounds ? 0 : ms)));
+    const ofMany = othersMs(many);
+    expect(ofMany).toBeLessThan(0.2 * many * 600_000);
+    expect(ofMany).toBeGreaterThan(othersMs(1));
+  });
+  fc.assert(property, { numRuns: 3 });
+});
+
+test.each(['nats', 'zookeeper'])(
+  'one job takes every workload of %s through a fault, whatever it finds',
+  async name => {
+    const space = await spaceOf(name);
+    const property = fc.property(fc.nat(), fc.subarray(['partition', 'kill', 'pause']), (seed, triggers) => {
+      const onEpisode = ({ rounds, workload }, { trouble }) => {
+        for (const kind of rounds ? triggers : []) trouble.noteFinding({ workload: workload.name, kinds: [kind] });
+      };
+      const tested = episodesOf(space, { jobs: 1, seed, onEpisode }).flatMap(namesIn);
+      expect(new Set(tested)).toEqual(new Set(space.workloads.map(each => each.name)));
+    });
+    fc.assert(property, { numRuns: 12 });
+  },
+);
+
+test('a workload whose faults never take effect gets one more try', async () => {
+  const onEpisode = (episode, { breadth }) => {
+    for (const name of namesIn(episode)) breadth.noteRun(name, { hadFault: name !== 'queue' });
+  };
+  const episodes = episodesOf(await spaceOf('nats'), { jobs: 1, seed: 1, budgetMs: 600_000, onEpisode });
+  expect(episodes.filter(({ recipe }) => recipe === 'queue under common faults')).toHaveLength(2);
+});
+
+test('even a late finding is not shrunk while a workload waits for its first fault', async () => {
+  const shrunk = [];
+  const queue = new ShrinkQueue({ leftMs: () => 1_000, elapsedMs: () => 9_000 }, async item => shrunk.push(item));
+  for (const mustWait of [true, false]) {
+    queue.add([{ signature: 'lost-write:g-set' }], { hasBreadth: false, mustWait });
+    await Promise.resolve();
+    expect(shrunk).toHaveLength(mustWait ? 0 : 1);
+  }
+});
