@@ -12,12 +12,13 @@ import { stores } from './stores.mjs';
 
 const patientClients = ['--timeout', '6s', '--concurrency', '6n', '--converge-within', '10s'];
 const randomFaults = ['--fault', join(import.meta.dirname, 'baseline.yaml')];
-const { rounds } = parse(readFileSync(join(import.meta.dirname, '../../nemesis/elections.yaml'), 'utf8'));
+const nemesis = parse(readFileSync(join(import.meta.dirname, '../../nemesis/elections.yaml'), 'utf8'));
+const rounds = [...nemesis.rounds, 'relay', 'short-terms'];
 const oneRound = seconds => ['run', '--time-limit', `${seconds}s`, '--fault', 'round.yaml', '--concurrency', '6n'];
 
 /** Each way gives the arguments of ordeal for a budget. One that is named after a round repeats only that round. */
 export const ways = {
-  audit: seconds => ['audit', '--for', `${seconds}s`, '--jobs', '1'],
+  audit: seconds => ['audit', '--for', `${seconds}s`],
   baseline: seconds => ['run', '--time-limit', `${seconds}s`, ...randomFaults, ...patientClients],
   ...Object.fromEntries(rounds.map(name => [name, oneRound])),
 };
@@ -30,7 +31,7 @@ export async function measure({ store, change, way, seed, budgetSeconds, flags, 
   mkdirSync(folder);
   const { file = 'ordeal.yaml', symptoms, ...ofSystem } = change;
   const configuration = parse(readFileSync(join(import.meta.dirname, store, file), 'utf8'));
-  Object.assign(configuration.system, ofSystem);
+  if (typeof configuration.system === 'object') Object.assign(configuration.system, ofSystem);
   writeFileSync(join(folder, 'ordeal.yaml'), stringify(configuration));
   if (rounds.includes(way))
     writeFileSync(join(folder, 'round.yaml'), stringify({ hypothesis: 'The store survives it.', rounds: [way] }));
@@ -48,9 +49,11 @@ export async function measure({ store, change, way, seed, budgetSeconds, flags, 
   const closed = once(child, 'close');
   const elections = new Set();
   const loads = [];
+  let peakMiB = 0;
   for (let hasEnded = false; !hasEnded; ) {
     hasEnded = await Promise.race([closed, sleep(1000, false)]);
     loads.push(loadavg()[0]);
+    peakMiB = Math.max(peakMiB, peakMemoryMiB(child.pid));
     for (const election of electionsIn(folder, stores[store].election)) elections.add(election);
   }
   signal.removeEventListener('abort', interrupt);
@@ -79,8 +82,15 @@ export async function measure({ store, change, way, seed, budgetSeconds, flags, 
       trigger,
     })),
     elections: elections.size,
+    stakes: result?.audits?.[0]?.stakes,
+    peakMiB,
     load: Number((loads.reduce((sum, load) => sum + load) / loads.length).toFixed(1)),
   };
+}
+
+function peakMemoryMiB(pid) {
+  const status = unlessMissing(() => readFileSync(`/proc/${pid}/status`, 'utf8'), '');
+  return Math.round((/^VmHWM:\s*(\d+)/m.exec(status)?.[1] ?? 0) / 1024);
 }
 
 function partsOf(signature) {

@@ -64,6 +64,7 @@ export const stores = {
       'none-ev': { file: 'ev.yaml' },
     },
   },
+  etcd: { election: /^.*became leader at term.*\n/gm, bugs: { none: {} } },
   pysyncobj: {
     election: /^.*role \d -> 2.*\n/gm,
     bugs: { 'issue-201': { image: 'pysyncobj-store:0.3.15' }, none: { image: 'pysyncobj-store:0.3.16' } },

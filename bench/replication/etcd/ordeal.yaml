@@ -1,0 +1,2 @@
+# A real store, for counting its changes of leader.
+system: etcd
