@@ -8,6 +8,9 @@ import { type Execution, onePerEpisode } from '../execution.ts';
 import { excused, met, neverWorked, noTime, type Obligation, type Settlement } from './obligation.ts';
 import type { Progress } from './progress.ts';
 
+/** The round that interrupts a procedure may be why it had no effect, so it takes this many of its episodes to show that it never works. */
+const leastInterruptedTries = 3;
+
 export function settleFault({ subject = '', isNamed }: Obligation, { surveys, episodes }: Progress): Settlement {
   const known = surveys.flatMap(({ faults }) => faults);
   // Some families have the name of their main kind.
@@ -26,7 +29,9 @@ export function settleFault({ subject = '', isNamed }: Obligation, { surveys, ep
   const actedAsMilder = episodes.some(({ begun }) =>
     begun.some(each => each.effective > 0 && kinds.includes(each.plannedAs ?? '')),
   );
-  if (failures.length > 0 && hit.length === 0 && !actedAsMilder) {
+  const undisturbed = failedTries(episodes.filter(({ source }) => source !== 'procedures'));
+  const hadChance = failures.length >= leastInterruptedTries || undisturbed.some(({ kind }) => kinds.includes(kind));
+  if (hadChance && hit.length === 0 && !actedAsMilder) {
     const reason = `tried in ${countOf(failures.length, 'episode')}: ${failures[0]?.error}`;
     return neverWorked(reason, { preventsPass: isNamed });
   }
