@@ -49,6 +49,8 @@ const graceMs = 10_000;
 /** Members that only lag get so long before a change is repeated. */
 const lagMs = 2_000;
 const soleListMs = 10_000;
+/** Longer than a round keeps a node killed. */
+const gaveUpMs = 2_000;
 
 /** `refuses`: the node runs, but its command failed. */
 interface View {
@@ -112,13 +114,8 @@ export function memberControl(options: MemberOptions): MemberControl {
       left.delete(node);
     },
     async replicate(node) {
-      const { ask, agree } = othersOf(node);
-      const { readyDeadlineMs } = cluster;
-      await ask(async (of, member) => membership.replicate?.(of, member), readyDeadlineMs).catch((cause: Error) => {
-        const message = `${node} does not hold its replicas after ${readyDeadlineMs / 1000} s: ${cause.message}`;
-        throw new OrdealError(message, { code: 'NODE_NOT_READY', cause });
-      });
-      await agree({ isMember: true, change: add });
+      await awaitReplicas(options, node, othersOf(node));
+      await othersOf(node).agree({ isMember: true, change: add });
     },
     mayBeRemovedLate: node => (unanswered.get(node) ?? 0) > 0,
     async wasRemovedLate(node) {
@@ -127,6 +124,25 @@ export function memberControl(options: MemberOptions): MemberControl {
       return wasRemoved;
     },
   };
+}
+
+/** A newcomer that is cut off may open its port and then exit. The change must be repeated then, so there is no point in waiting. */
+async function awaitReplicas({ membership, cluster }: MemberOptions, node: NodeName, { ask }: Others): Promise<void> {
+  const { readyDeadlineMs, network, processes } = cluster;
+  let deadSince: number | null = null;
+  const step: Step<'replicated' | 'gave-up'> = async (of, member) => {
+    const isDead = network.hasRules?.() && (await processes.inspect(node)).status === 'dead';
+    deadSince = isDead ? (deadSince ?? of.clock.now()) : null;
+    if (deadSince !== null && of.clock.now() - deadSince >= gaveUpMs * nanosPerMs) return 'gave-up';
+    await membership.replicate?.(of, member);
+    return 'replicated';
+  };
+  const outcome = await ask(step, readyDeadlineMs).catch((cause: Error) => {
+    const message = `${node} does not hold its replicas after ${readyDeadlineMs / 1000} s: ${cause.message}`;
+    throw new OrdealError(message, { code: 'NODE_NOT_READY', cause });
+  });
+  if (outcome === 'gave-up')
+    throw new OrdealError(`${node} exited before it held its replicas`, { code: 'NODE_NOT_READY' });
 }
 
 /** The members besides the node that a change is about. */

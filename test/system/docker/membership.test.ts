@@ -120,3 +120,13 @@ test('a member whose replicas do not catch up is not ready', async () => {
     message: mentioning('n2', '3', 'n2', 'n3', 'no leader'),
   });
 });
+
+test.each([
+  [['n2'], true, false],
+  [['n2'], false, true],
+  [[], true, true],
+])('with the dead nodes %j and a cut (%s), a newcomer gets its whole deadline: %s', async (dead, isCut, expected) => {
+  const { members, clock } = controlled({ refusing: ['n1', 'n3'], dead }, isCut);
+  await expect(clock.run(members.replicate('n2'))).rejects.toMatchObject({ code: 'NODE_NOT_READY' });
+  expect(clock.now() >= 3e9).toBe(expected);
+});
