@@ -207,7 +207,7 @@ export class Audit implements EpisodeSource {
       const found = feedback.take(execution);
       const suspects = (found && suspectsOf(outcome, found.signature)) ?? [];
       const leads = found ? [{ ...found, execution, planned, suspects }] : [];
-      queue.add(leads, { hasBreadth: this.planner.recipes.hasBreadth, mustWait: this.planner.lacksBreadth });
+      queue.add(leads, { hasBreadth: this.planner.recipes.hasBreadth, mustWait: this.planner.hasOverdueWorkload });
     };
     try {
       await replayBaseline(this.subject, this.survey, { ...options, onOutcome, stops: { discard: ending.discard } });

@@ -162,8 +162,9 @@ export async function planEpisode(
       };
     }),
   );
-  // The cuts of the quorum proof test the store's design, not what this episode has left, so the heavier episodes are enough.
-  const spentCuts = episode.load === 'light' && !isAskedFor(own.plan) ? new Set(cutShapes) : subject.spentCuts;
+  // The cuts of the quorum proof test the store's design, not what this episode has left, so heavier episodes of this size are enough.
+  const omitsCuts = episode.load === 'light' && nodes === subject.base.plan.nodes.length && !isAskedFor(own.plan);
+  const spentCuts = omitsCuts ? new Set(cutShapes) : subject.spentCuts;
   return { ...own, tuning: episode.tuning, spentCuts, plan: mixOf([own.plan, ...others]) };
 }
 

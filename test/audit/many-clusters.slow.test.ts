@@ -84,3 +84,30 @@ test('even a late finding is not shrunk while a workload waits for its first fau
     expect(shrunk).toHaveLength(mustWait ? 0 : 1);
   }
 });
+
+test('neither another number of jobs nor a resume starves a source', () => {
+  const jobs = fc.integer({ min: 1, max: 8 });
+  const property = fc.property(fc.nat(), jobs, jobs, fc.boolean(), (seed, before, after, resumes) => {
+    const create = () => new Planner(etcd, Random.fromSeed(seed), { omitted: ['volleys', 'swarms'] });
+    let planner = create();
+    const draw = (length, count) =>
+      Array.from({ length }, () => {
+        planner.jobs = count;
+        const episode = planner.next();
+        planner.settle(episode, 60_000);
+        return { source: episode.source, ms: 60_000 };
+      });
+    const past = draw(80, before);
+    if (resumes) (planner = create()).resume(past);
+    const sources = draw(14, after).map(({ source }) => source);
+    expect(new Set(sources)).toEqual(new Set(['elections', 'procedures', 'recipes']));
+  });
+  fc.assert(property, {
+    numRuns: 4,
+    examples: [
+      [1, 8, 1, true],
+      [1, 5, 2, false],
+      [1, 1, 8, false],
+    ],
+  });
+});

@@ -4,15 +4,18 @@
  */
 import { episodeOf } from '../recipes/recipe.ts';
 import { underCommonFaults } from '../recipes/singles.ts';
+import { peersOf } from './mixes.ts';
 import type { Context } from './source.ts';
-import type { Episode } from './space.ts';
+import type { Episode, Space } from './space.ts';
 
 /** A workload that never meets a fault must not take the whole audit. */
 const mostMisses = 2;
 
 export class Breadth {
-  /** Set by the first recipe with faults, which takes most workloads along anyway. */
-  isDue = false;
+  /** Set by the first episode with faults, which nothing delays. */
+  hasBegun = false;
+  /** The first recipe with faults takes all workloads of a mix along anyway, so those wait for it. */
+  private hadMix = false;
   /** The workloads that have met a fault, and those for which one is planned. */
   private readonly tested = new Set<string>();
   private readonly planned = new Set<string>();
@@ -21,14 +24,17 @@ export class Breadth {
   /** Null if no workload waits. */
   next(context: Context): Episode | null {
     const { space } = context;
-    const waiting = space.workloads.filter(({ name }) => !this.tested.has(name) && !this.planned.has(name));
+    const waiting = space.workloads
+      .filter(({ name }) => this.hasBegun && !this.tested.has(name) && !this.planned.has(name))
+      .filter(workload => this.hadMix || peersOf(workload, space).length === 0);
     const episodes = waiting.flatMap(workload => episodeOf(underCommonFaults(workload, space, 1), context) ?? []);
     return episodes.find(({ moves }) => moves.length > 0) ?? null;
   }
 
-  noteDrawn({ workload, alongside = [], moves, recipe }: Episode): void {
+  noteDrawn({ workload, alongside = [], moves, recipe }: Episode, space: Space): void {
     if (moves.length === 0) return;
-    this.isDue ||= recipe !== undefined;
+    this.hasBegun = true;
+    this.hadMix ||= recipe !== undefined && peersOf(workload, space).length > 0;
     for (const { name } of [workload, ...alongside]) this.planned.add(name);
   }
 

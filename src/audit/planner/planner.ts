@@ -11,7 +11,7 @@ import { Discoveries } from './discoveries.ts';
 import { electionTurns, procedureTurns } from './election-turns.ts';
 import { Elections } from './elections.ts';
 import { modified } from './modifiers.ts';
-import { priceOf, type SourceName, shareOf, sourceNames } from './shares.ts';
+import { priceOf, roundSources, type SourceName, shareOf, sourceNames } from './shares.ts';
 import { type Context, isEpisode, type Source, type Turn } from './source.ts';
 import { type Episode, isReplicated, type Move, type Space } from './space.ts';
 import { Swarms } from './swarms.ts';
@@ -37,9 +37,9 @@ export type Chosen<T extends Turn = Turn> = T & { readonly source: SourceName };
 
 /** About how long an episode takes, with the start of its cluster and the reading back. */
 const usualTurnMs = { replicated: 30_000, single: 12_000 };
-/** An episode of rounds is planned for at most this share of the time of all jobs. It may take twice as long. */
-const longestShare = 1 / 4;
-/** The same on a single job, while workloads wait for their first fault. */
+/** An episode of rounds is planned for at most this share of the budget. It may take twice as long. */
+const longestShare = { perJob: 1 / 4, most: 3 / 4 };
+/** The same on a single job, before the workloads have met their first faults. */
 const beforeBreadthMs = 40_000;
 
 export class Planner {
@@ -61,15 +61,20 @@ export class Planner {
   private readonly sources: Readonly<Record<SourceName, Source | undefined>>;
   private readonly spentMs = new Map<string, number>();
   private last: Episode | null = null;
-  /** The opening without faults and the episodes for breadth cost no source anything, or they would starve the recipes. */
-  private readonly free = new WeakSet<Chosen>();
+  /** See `priceOf`. The opening without faults and the episodes for breadth are free, or they would starve the recipes. */
+  private readonly prices = new WeakMap<Chosen, number>();
   private drawn = 0;
 
   constructor(space: Space, random: Random, options: PlannerOptions = {}) {
     const { shard = onlyShard, budgetMs = Infinity, triedBefore, omitted = [], crashStates } = options;
     const longestMs = (): number => {
-      const shareMs = Math.min(options.longestMs ?? Infinity, longestShare * this.jobs * budgetMs);
-      return this.lacksBreadth && this.jobs === 1 ? Math.min(shareMs, beforeBreadthMs) : shareMs;
+      const shareMs = Math.min(
+        options.longestMs ?? Infinity,
+        Math.min(longestShare.most, longestShare.perJob * this.jobs) * budgetMs,
+      );
+      return this.seeksBreadth && !this.breadth.hasBegun && this.jobs === 1
+        ? Math.min(shareMs, beforeBreadthMs)
+        : shareMs;
     };
     this.space = space;
     this.random = random.fork('shard', shard.index);
@@ -98,12 +103,15 @@ export class Planner {
     const random = this.random.fork(this.drawn++);
     const avoidsTriggers = this.trouble.avoidsTriggers(random.fork('avoid'));
     const turn = this.draw(random, avoidsTriggers) ?? (avoidsTriggers ? this.draw(random, false) : null);
-    if (turn && !this.free.has(turn)) this.spend(turn.source, this.estimateMs(turn));
+    if (!turn) return null;
+    const price = this.prices.get(turn) ?? priceOf(turn.source, this.space, this.jobs);
+    this.prices.set(turn, price);
+    this.spend(turn.source, price * this.estimateMs(turn));
     return turn;
   }
 
   settle(turn: Chosen, measuredMs: number): void {
-    if (!this.free.has(turn)) this.spend(turn.source, measuredMs - this.estimateMs(turn));
+    this.spend(turn.source, (this.prices.get(turn) ?? 1) * (measuredMs - this.estimateMs(turn)));
   }
 
   /** Continues after these runs of an earlier planner. */
@@ -120,6 +128,12 @@ export class Planner {
       if (source !== undefined) this.spend(source, ms);
       if (recipe !== undefined) this.recipes.noteTried(recipe);
     }
+    // The journal has no prices, and rounds must not pay in full for the many jobs that they had.
+    const totalMs = (this.spentMs.get('recipes') ?? 0) / (shareOf('recipes', this.space) || 1);
+    for (const name of roundSources) {
+      const mostMs = shareOf(name, this.space, this.omitted) * totalMs + usualTurnMs.replicated;
+      this.spentMs.set(name, Math.min(mostMs, this.spentMs.get(name) ?? 0));
+    }
   }
 
   /** About how long one job needs until every workload and fault kind has had a turn. */
@@ -128,8 +142,8 @@ export class Planner {
     return this.recipes.firstPassMs(context) / shareOf('recipes', this.space);
   }
 
-  /** Whether a workload still waits for its first fault. */
-  get lacksBreadth(): boolean {
+  /** Whether the next episode is one for a workload that has met no fault. */
+  get hasOverdueWorkload(): boolean {
     return this.seeksBreadth && this.breadth.next(this.contextFor(this.random.fork('estimate'), false)) !== null;
   }
 
@@ -147,9 +161,7 @@ export class Planner {
     this.beginsCalmly = false;
     if (calm) return this.finishFree(calm, context);
     const overdue =
-      this.seeksBreadth &&
-      this.breadth.isDue &&
-      (this.breadth.next(context) ?? this.breadth.next(this.contextFor(random, false)));
+      this.seeksBreadth && (this.breadth.next(context) ?? this.breadth.next(this.contextFor(random, false)));
     if (overdue) return this.finishFree(overdue, context);
     for (const source of this.dueSources()) {
       const turn = this.sources[source]?.next(context);
@@ -163,8 +175,8 @@ export class Planner {
     const episodeMs = usualTurnMs[isReplicated(this.space) ? 'replicated' : 'single'] * this.space.slower;
     const dueAt = (name: SourceName): number => {
       const usualMs = this.sources[name]?.usualMs ?? episodeMs;
-      const spentMs = (this.spentMs.get(name) ?? 0) + usualMs / 2;
-      return (priceOf(name, this.space, this.jobs) * spentMs) / shareOf(name, this.space, this.omitted);
+      const halfMs = (priceOf(name, this.space, this.jobs) * usualMs) / 2;
+      return ((this.spentMs.get(name) ?? 0) + halfMs) / shareOf(name, this.space, this.omitted);
     };
     const due = sourceNames.filter(name => !this.omitted.includes(name)).map(name => ({ name, at: dueAt(name) }));
     return due
@@ -175,7 +187,7 @@ export class Planner {
 
   private finishFree(recipe: Episode, context: Context): Chosen<Episode> {
     const episode = this.finish({ ...recipe, source: 'recipes' }, context);
-    this.free.add(episode);
+    this.prices.set(episode, 0);
     return episode;
   }
 
@@ -184,7 +196,7 @@ export class Planner {
       context.allows(each) && (each.workload === drawn.workload || !this.trouble.spoilsMix(each));
     const episode = { ...modified(drawn, { ...context, allows }), source: drawn.source };
     this.last = episode;
-    this.breadth.noteDrawn(episode);
+    this.breadth.noteDrawn(episode, this.space);
     this.swarms.noteDrawn(episode);
     // A procedure that is interrupted may never complete, so it still needs its own recipe.
     if (drawn.source !== 'procedures') this.recipes.noteDrawn(episode);

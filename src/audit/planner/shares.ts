@@ -41,6 +41,7 @@ export function shareOf(source: SourceName, space: Space, omitted: readonly stri
   return source === 'volleys' ? Math.max(usual, 1 / Math.max(1, kindsIn(space.moves).length)) : usual;
 }
 
+export const roundSources: readonly SourceName[] = ['elections', 'procedures'];
 /** About so many clusters under rounds need as much CPU time as one under the other sources. */
 const roundsPerEpisode = 4;
 
@@ -52,5 +53,5 @@ export function priceOf(source: SourceName, space: Space, jobs: number): number 
   if (!isReplicated(space)) return 1;
   const clusters = Math.min(roundsPerEpisode, Math.max(1, jobs - 1));
   if (source === 'crash-states') return jobs / clusters;
-  return source === 'elections' || source === 'procedures' ? 1 / clusters : 1;
+  return roundSources.includes(source) ? 1 / clusters : 1;
 }

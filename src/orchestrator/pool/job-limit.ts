@@ -26,8 +26,8 @@ export interface PoolState {
 const roomAfter = 2;
 const overloadedAfter = 4;
 const holdFor = 30;
-/** Until the first overload, the limit grows by one for each such share of idle time, and at most doubles. */
-const idleSharePerJob = 0.18;
+/** Until the first overload, the limit may double. A quiet moment understates what a job needs, so it counts for at least this. */
+const leastSharePerJob = 0.18;
 
 /** The returned function is called every `adjustEveryMs`, and returns the limit. */
 export function jobLimit(meter: LoadMeter, { first, most }: { readonly first: number; readonly most: number }) {
@@ -43,13 +43,14 @@ export function jobLimit(meter: LoadMeter, { first, most }: { readonly first: nu
     const [recent, lasting] = [loadOver(roomAfter), loadOver(overloadedAfter)];
     const grows = --held < 0 && running >= limit && limit < most && !isStarting && recent && hasRoom(recent);
     const shrinks = running <= limit && limit > 1 && lasting && isOverloaded(lasting);
-    if (grows) limit = Math.min(most, 2 * limit, limit + (wasOverloaded ? 1 : spareJobs(recent)));
+    if (grows) limit = Math.min(most, 2 * limit, limit + (wasOverloaded ? 1 : spareJobs(recent, running)));
     else if (shrinks) [limit, held, wasOverloaded] = [limit - 1, holdFor, true];
     samples = [...(grows || shrinks ? [] : samples.slice(1 - overloadedAfter)), meter.sample()];
     return limit;
   };
 }
 
-function spareJobs({ busyShare, availableBytes }: Load): number {
-  return Math.floor(Math.min((1 - busyShare) / idleSharePerJob, availableBytes / spareBytes));
+function spareJobs({ busyShare, availableBytes }: Load, running: number): number {
+  const sharePerJob = Math.max(leastSharePerJob, busyShare / running);
+  return Math.max(1, Math.floor(Math.min((1 - busyShare) / sharePerJob, availableBytes / spareBytes)));
 }
