@@ -36,7 +36,8 @@ export function networkFault(options: NetworkFaultOptions): Fault {
   const { rules, description, targets, groups } = options;
   const { cluster, links, clock, isUrgent, probesOnce } = options.context;
   const { network } = cluster;
-  const isProven = probesOnce && rules.every(rule => links.proven.has(linkName(rule)));
+  const proofOf = (link: Link): string => `${linkName(link)} ${rules.some(rule => rule.reject) ? 'rejects' : 'drops'}`;
+  const isProven = probesOnce && rules.every(rule => links.proven.has(proofOf(rule)));
   /** Empty where links cannot or need not be probed. */
   const cuts =
     network.probe && !isProven ? rules.filter(rule => rule.cut).map(({ from, to }): Link => ({ from, to })) : [];
@@ -87,7 +88,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
       const free = (): readonly Link[] => toReopen.filter(hasNoRule);
       const closed = await awaitLinks({ network, clock, wanted: 'open', withinMs: openWithinMs, links: free });
       if (closed) throw new Error(`still closed after the cut was healed: ${closed}`);
-      if (closedAfterMs !== null) for (const link of free()) links.proven.add(linkName(link));
+      if (closedAfterMs !== null) for (const link of free()) links.proven.add(proofOf(link));
       toReopen = [];
     },
   };
