@@ -22,7 +22,7 @@ export interface RolesOptions {
   readonly recorder: { role(node: NodeName, role: Role): unknown };
   /** Such a node cannot win an election, so a close watch skips it. @default none is */
   readonly isCutOff?: (node: NodeName) => boolean;
-  /** A node that leaves the cluster has no role, and is not asked. etcd panics at the question, which would end most of its episodes. */
+  /** Such a node is not asked; see `OpenSystem.crashesOnRoleWhenRemoved`. @default none is */
   readonly isLeaving?: (node: NodeName) => boolean;
   readonly clock: Clock;
   readonly deadlineMs?: number | undefined;

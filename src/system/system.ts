@@ -54,7 +54,7 @@ export interface System extends Importable {
   /** The `needs` that change how a cluster is started. @default all those of faults with `needsFreshCluster` */
   readonly preparesFor?: readonly Capability[];
   /** Whether its nodes get other settings when a fault needs snapshot transfers. @default false */
-  readonly tunesForTransfers?: boolean;
+  readonly tunesForSnapshots?: boolean;
   /** Whether several of its clusters can exist at a time: they have neither fixed addresses nor fixed ports. @default false */
   readonly runsSideBySide?: boolean;
   /** How long opening may take. @default 30_000 */
@@ -143,6 +143,8 @@ export interface OpenSystem extends AsyncDisposable {
   role?(node: NodeName, signal: AbortSignal): Promise<Role | null>;
   /** How long `role` and `leadsAlone` may take, at most 4,000. @default 400 */
   readonly roleDeadlineMs?: number;
+  /** Whether asking a removed member for its `role` can crash it. It is then not asked until it is a member again. @default false */
+  readonly crashesOnRoleWhenRemoved?: boolean;
   /** @deprecated Use `role`. */
   primaries?(nodes: Cluster['nodes']): Promise<readonly NodeName[]>;
   /** Whether the node is a leader without in-sync followers. Polled while a fault waits for this state. */

@@ -22,7 +22,7 @@ export function withPreparations(
   const prepared = needs.filter(each => system.preparesFor?.includes(each));
   const changes = [...preparations]
     .filter(([, provided]) => provided.some(each => prepared.includes(each)))
-    .filter(([kind]) => kind !== 'snapshot-settings' || system.tunesForTransfers)
+    .filter(([kind]) => kind !== 'snapshot-settings' || system.tunesForSnapshots)
     .map(([kind]) => ({ kind }));
   return [...variants, ...changes.filter(change => !hasVariants(variants, [change]))];
 }

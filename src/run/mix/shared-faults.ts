@@ -122,7 +122,8 @@ export class SharedFaults {
     return new Roles({
       ...{ cluster, recorded: leaderCandidates(cluster), role: open.role.bind(open), clock, deadlineMs },
       // The first question comes before the nemesis exists.
-      isLeaving: node => (this.nemesis as RunningNemesis | undefined)?.isLeaving(node) ?? false,
+      isLeaving: node =>
+        Boolean(open.crashesOnRoleWhenRemoved && (this.nemesis as RunningNemesis | undefined)?.isLeaving(node)),
       isCutOff: node => store.isCutOff(node),
       recorder: {
         role: (node, role) => {

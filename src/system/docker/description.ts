@@ -37,7 +37,9 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   oldRelease?(settings: z.output<S>): OldRelease | null;
   readonly tuning?: Tuning;
   /** See `System`. */
-  readonly tunesForTransfers?: boolean;
+  readonly tunesForSnapshots?: boolean;
+  /** See `OpenSystem`. */
+  readonly crashesOnRoleWhenRemoved?: boolean;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;
   /** All nodes by role, given those that clients connect to. @default one group, which gets clients and faults */

@@ -49,7 +49,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     hasNamespaces: description.mixesWorkloads ?? false,
     ignoresWorkload: description.ignoresWorkload ?? false,
     preparesFor: preparedAtStart,
-    tunesForTransfers: description.tunesForTransfers ?? false,
+    tunesForSnapshots: description.tunesForSnapshots ?? false,
     expiry: description.claims?.(settings).expiry,
     ...(description.dataKinds && { dataKinds: description.dataKinds }),
     ...(description.clientFeatures && { clientFeatures: description.clientFeatures }),
@@ -223,6 +223,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       settled: (signal, absent = []) => missingNow(stop => missingBesides(absent, stop), { clock, signal }),
     }),
     ...groups.roles(cluster, context, connect),
+    ...(description.crashesOnRoleWhenRemoved && { crashesOnRoleWhenRemoved: true }),
     services: () => cluster.running(),
     ...(leadsAlone && {
       leadsAlone: async (node, signal) => nodes.includes(node) && (await leadsAlone({ ...context, node, signal })),

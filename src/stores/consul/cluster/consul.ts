@@ -25,7 +25,7 @@ export const consul = {
   summary: 'Consul 1.7: servers with a key-value store, replicated by Raft',
   oldRelease: ({ image }) =>
     image === builtInImage ? { name: 'Consul 1.7 for x86-64', year: 2020, newer: 'image=hashicorp/consul:TAG' } : null,
-  tunesForTransfers: true,
+  tunesForSnapshots: true,
   tuning: { maintenance: maintenanceTuning, 'catch-up-entries': ['10'] },
   expected: {
     keeps: 'every write, and linearizable reads, under any fault',

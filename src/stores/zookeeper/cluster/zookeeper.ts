@@ -49,7 +49,7 @@ export const zooKeeper = {
   summary: 'ZooKeeper 3.8: writes through one leader, reads from any member',
   // Every snapshot is kept, so large values would fill the disk.
   dataKinds: dataKinds.filter(kind => kind !== 'large'),
-  tunesForTransfers: true,
+  tunesForSnapshots: true,
   tuning: { maintenance: maintenanceTuning, compression: ['gz'], 'log-size': ['8K'], autopurge: ['on'] },
   expected: {
     keeps: 'every write, and sequentially consistent reads; linearizable ones with reads=quorum',
