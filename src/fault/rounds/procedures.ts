@@ -29,6 +29,7 @@ const offsetsMs = { begin: [0, 50, 100, 200, 350, 600], end: [300, 600, 1_000, 1
 const newcomerMs = 6_000;
 /** Outlasts the wait for a response, so that a step is repeated through another node while its first request is still held back. */
 const repeatedMs = 3_000;
+const contactShare = 0.75;
 /** A shorter schedule has no time for other procedures before an upgrade. */
 const leastForPastMs = 60_000;
 
@@ -64,7 +65,9 @@ export function procedureRounds(all: readonly ProcedureStep[], timeLimitMs = 0):
     };
     const step = own.deal('variant', variants);
     const companions = all.filter(other => other.kind !== step.kind && isCompanion(other.procedure));
-    interrupted(step, own.deal('companion', [null, null, ...companions]), own);
+    // A companion repeats its commands throughout, which costs more than the rest of the round.
+    const hasCompanion = companions.length > 0 && own.deal('company', [true, false, false]);
+    interrupted(step, hasCompanion ? own.deal('companion', companions) : null, own);
     aftermath(own);
   };
 }
@@ -81,7 +84,10 @@ function interrupted(step: ProcedureStep, companion: ProcedureStep | null, conte
   const isFree = !isOnce && ['one', 'followers'].includes(step.target);
   const target = isFree ? random.pick(nodes) : aimsAtLeader(step.target) ? leader : step.target;
   const source = isFree || target === leader ? target : random.pick(nodes);
-  const faults = { source, other: random.pick(nodes.filter(node => node !== source)) };
+  const others = nodes.filter(node => node !== source);
+  // The first of the others gets the request to change the members.
+  const hitsContact = changes === 'members' && random.chance(contactShare);
+  const faults = { source, other: hitsContact ? present(others[0]) : random.pick(others) };
   let begun: Begun[] = [];
   const begin = (): void => {
     begun = [{ ...step, target }, companion].map(each => each && interleave(each, context));
@@ -119,7 +125,7 @@ function around(takeStep: () => void, { source, other, phase }: Aims, context: R
   const { script, random, deal } = context;
   const { before, after } = {
     begin: {
-      before: [reset(leader), cut(leader), reset(source), cut(other), cut(other), kill(other)],
+      before: [reset(leader), cut(leader), reset(source), cut(other), cut(other), cut(other), kill(other)],
       after: [cut(leader), reset(changed), kill(leader), kill(changed)],
     },
     middle: {
