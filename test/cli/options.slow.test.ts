@@ -97,7 +97,7 @@ async function asked(name: CommandName, configuration: object, words: readonly s
 }
 
 /** An audit applies these only after some episodes. */
-const lateKeys = ['cold-keys', 'load', 'idle', 'tuning', 'nemesis'];
+const lateKeys = ['cold-keys', 'load', 'idle', 'tuning', 'nemesis', 'workload'];
 
 /** The plans that the command would run first. */
 async function planned(name: CommandName, configuration: object, episodes: number) {

@@ -26,7 +26,8 @@ export class Breadth {
     const { space } = context;
     const waiting = space.workloads
       .filter(({ name }) => this.hasBegun && !this.tested.has(name) && !this.planned.has(name))
-      .filter(workload => this.hadMix || peersOf(workload, space).length === 0);
+      .filter(workload => this.hadMix || peersOf(workload, space).length === 0)
+      .toSorted((one, other) => one.rank - other.rank);
     const episodes = waiting.flatMap(workload => episodeOf(underCommonFaults(workload, space, 1), context) ?? []);
     return episodes.find(({ moves }) => moves.length > 0) ?? null;
   }
