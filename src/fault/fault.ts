@@ -167,8 +167,8 @@ export interface FaultContext {
   readonly store?: StoreView;
   /** Whether the fault reacts to the store, and so must be in force before its next message arrives. @default false */
   readonly isUrgent?: boolean;
-  /** Whether a cut needs no probes if an earlier cut of its links has passed them. @default false */
-  readonly probesOnce?: boolean | undefined;
+  /** Collects the cuts that have passed their probes, and need none when they are repeated. @default every cut is probed */
+  readonly provenCuts?: Set<string> | undefined;
   /** Whether another fault is acting on a node that this one has not `reserved`. @default never */
   readonly isTaken?: (node: NodeName) => boolean;
   readonly claims?: Omit<Claims, 'except'> | undefined;

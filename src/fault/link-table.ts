@@ -9,8 +9,6 @@ import type { Link, LinkRule, Network } from '../runtime/cluster.ts';
 import { linkName } from '../runtime/link/link-state.ts';
 
 export class LinkTable {
-  /** The cuts that probes have seen close a link, and open it again at their end. See `network-fault.ts`. */
-  readonly proven = new Set<string>();
   private readonly network: Network;
   private readonly groups = new Set<readonly LinkRule[]>();
   private readonly inTurn = turns();

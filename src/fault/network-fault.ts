@@ -5,7 +5,7 @@
  *     probe (before) → rules in force → probe: closed → ... → rules removed → probe: open
  *
  * An urgent fault omits the first probe, and does not wait for its first count. Together they outlast several round trips of a store.
- * With `probesOnce`, only the first cut of a link is probed. The store's own dropped packets prove the later ones, and the healing at the
+ * With `provenCuts`, only the first cut of a link is probed. The store's own dropped packets prove the later ones, and the healing at the
  * end of the run probes every link again.
  *
  * How it can mislead: a counter belongs to a link, not to a fault. When two faults act on the same link, each is credited
@@ -21,7 +21,7 @@ import type { Effect, Fault, FaultContext } from './fault.ts';
 import { awaitLinks } from './probe.ts';
 
 export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'targets' | 'groups'> {
-  readonly context: Pick<FaultContext, 'cluster' | 'links' | 'clock' | 'isUrgent' | 'probesOnce'>;
+  readonly context: Pick<FaultContext, 'cluster' | 'links' | 'clock' | 'isUrgent' | 'provenCuts'>;
   /** At most one for each link. */
   readonly rules: readonly LinkRule[];
   /** The counter that shows that the rules had an effect. */
@@ -34,10 +34,10 @@ const openWithinMs = 3_000;
 
 export function networkFault(options: NetworkFaultOptions): Fault {
   const { rules, description, targets, groups } = options;
-  const { cluster, links, clock, isUrgent, probesOnce } = options.context;
+  const { cluster, links, clock, isUrgent, provenCuts } = options.context;
   const { network } = cluster;
   const proofOf = (link: Link): string => `${linkName(link)} ${rules.some(rule => rule.reject) ? 'rejects' : 'drops'}`;
-  const isProven = probesOnce && rules.every(rule => links.proven.has(proofOf(rule)));
+  const isProven = rules.every(rule => provenCuts?.has(proofOf(rule)));
   /** Empty where links cannot or need not be probed. */
   const cuts =
     network.probe && !isProven ? rules.filter(rule => rule.cut).map(({ from, to }): Link => ({ from, to })) : [];
@@ -88,7 +88,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
       const free = (): readonly Link[] => toReopen.filter(hasNoRule);
       const closed = await awaitLinks({ network, clock, wanted: 'open', withinMs: openWithinMs, links: free });
       if (closed) throw new Error(`still closed after the cut was healed: ${closed}`);
-      if (closedAfterMs !== null) for (const link of free()) links.proven.add(proofOf(link));
+      if (closedAfterMs !== null) for (const link of free()) provenCuts?.add(proofOf(link));
       toReopen = [];
     },
   };

@@ -17,7 +17,7 @@ export interface PrepareOptions {
   readonly clock?: FakeClock;
   readonly seed?: number;
   readonly isUrgent?: boolean;
-  readonly probesOnce?: boolean;
+  readonly provenCuts?: Set<string>;
   readonly store?: FaultContext['store'];
   readonly claims?: FaultContext['claims'];
 }
@@ -33,10 +33,10 @@ export function tryPrepare(options: PrepareOptions): Fault | null {
   const { cluster, kind, target = 'one', parameters = {}, seed = 1 } = options;
   const { targets = kind === 'restore' ? cluster.nodes.map(({ name }) => name) : ['n2'] } = options;
   const { links = new LinkTable(cluster.network), clock = new FakeClock() } = options;
-  const { store = storeLedBy(() => targets), claims, isUrgent, probesOnce } = options;
+  const { store = storeLedBy(() => targets), claims, isUrgent, provenCuts } = options;
   const random = Random.fromSeed(seed);
   return faultKind(kind).prepare(
-    { cluster, links, target, targets, random, clock, claims, isUrgent, probesOnce, store },
+    { cluster, links, target, targets, random, clock, claims, isUrgent, provenCuts, store },
     parameters,
   );
 }

@@ -59,14 +59,15 @@ describe('a cut', () => {
   });
 
   test.each([true, false])(
-    'that repeats another needs dropped messages, and no probes with probesOnce: %s',
+    'that repeats another needs dropped messages, and no probes if proofs are kept: %s',
     async probesOnce => {
       const { cluster, clock, links } = scene();
       const seen = [];
+      const provenCuts = probesOnce ? new Set() : undefined;
       for (const talks of [true, true, false]) {
         let isProbed = false;
         cluster.before = deed => void (isProbed ||= deed === 'probe');
-        const fault = prepare({ ...isolate, cluster, clock, links, probesOnce });
+        const fault = prepare({ ...isolate, cluster, clock, links, provenCuts });
         await clock.run(fault.begin());
         if (talks) cluster.everybodyTalks();
         expect(await fault.effect()).toMatchObject({ tookEffect: talks });

@@ -55,7 +55,7 @@ export class SharedFaults {
         schedule: plan.schedule,
         tolerances: limitsDataLoss(plan) ? plan : undefined,
         hitsOneLeader: plan.hitsOneLeader,
-        probesOnce: plan.nemesis.includes(auditNemesis) && plan.schedule.some(hasCue),
+        provenCuts: plan.nemesis.includes(auditNemesis) && plan.schedule.some(hasCue) ? new Set() : undefined,
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         // If the store is only slow, an audit goes on with its next episode. A run has no other, so it waits until its end.

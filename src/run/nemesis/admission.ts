@@ -25,7 +25,7 @@ import { eligibleScopes, leaderCandidates } from './scopes.ts';
 import type { StoreWatch } from './store-watch.ts';
 
 /** What the system cannot tell about its leader is left out. */
-export interface AdmissionOptions extends Leadership, Pick<FaultContext, 'claims' | 'tolerances' | 'probesOnce'> {
+export interface AdmissionOptions extends Leadership, Pick<FaultContext, 'claims' | 'tolerances' | 'provenCuts'> {
   readonly cluster: Cluster;
   /** The times count from the start of the nemesis. */
   readonly schedule: readonly ScheduledFault[];
@@ -230,7 +230,7 @@ export class Admission {
           links,
           store,
           isUrgent: planned.beginsOn?.election === true,
-          probesOnce: this.options.probesOnce,
+          provenCuts: this.options.provenCuts,
           isTaken: node => [...this.active].some(([other, { nodes }]) => other !== id && nodes.includes(node)),
           target,
           targets,
