@@ -25,3 +25,6 @@ system:
       cas: {request: {method: POST, path: '/kv/{key}', body: {from: '{from}', to: '{to}'}}, ok: 204, refused: 409, not-found: 404, fail: [503]}
       delete: {request: 'DELETE /kv/{key}', ok: 204, fail: [503]}
 workload: lin-kv
+claims:
+  except:
+    - {guarantees: [durability, convergence, recovery], under: [wipe], reason: a voter that lost its disk must rejoin as a new member}
