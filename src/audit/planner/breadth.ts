@@ -1,5 +1,5 @@
 /**
- * Sees to it that every workload of a replicated store meets a fault early in an audit. One episode of elections can
+ * Gives priority to the workloads of a replicated store that have not run under a fault. One episode of elections can
  * take minutes, so the shares alone would leave some workloads out of a short audit.
  */
 import { episodeOf } from '../recipes/recipe.ts';

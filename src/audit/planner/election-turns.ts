@@ -56,7 +56,7 @@ export const electionTurns: TurnTable = {
     { opening: ['relay', 'pause-leader'], seconds: 90, nodes: 3, load: 'light', guests: 0 },
     { opening: ['pause-leader', 'catch-up'], seconds: 60, nodes: 3, load: 'crowded', guests: 2 },
   ],
-  // The flood of `catch-up` costs as much CPU time as a minute of these. `short-terms` needs slow links.
+  // `catch-up` sends thousands of operations, so only openings have it. `short-terms` needs slow links.
   deck: ['relay', 'chase', 'short-terms', 'relay', 'duel', 'random', 'relay', 'chase', 'short-terms', 'duel'],
   // The first round hits every node in turn, and so shows whether the store has a hidden leader.
   leaderless: usualRounds.toSpliced(1, 0, ...leaderlessRounds).filter(name => name !== 'rotation'),

@@ -133,7 +133,7 @@ export class Elections implements Source {
     );
     const workload = turn.isVaried && others.length > 0 ? this.deal('workload', others) : best;
     const usual = usualSetup(space, workload);
-    // Without one leader, races between clients find more than changes of leader do.
+    // Without one leader, the load stays high, so that clients race.
     const load = this.hasOneLeader ? turn.load : 'crowded';
     return {
       ...usual,

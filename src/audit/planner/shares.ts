@@ -42,7 +42,7 @@ export function shareOf(source: SourceName, space: Space, omitted: readonly stri
 }
 
 export const roundSources: readonly SourceName[] = ['elections', 'procedures'];
-/** About so many clusters under rounds need as much CPU time as one under the other sources. */
+/** An estimate of how many clusters under rounds need as much CPU time as one under the other sources. */
 const roundsPerEpisode = 4;
 
 /**

@@ -27,7 +27,7 @@ const settled: Cue = { settled: true, withinMs: 2_000 };
 const offsetsMs = { begin: [0, 50, 100, 200, 350, 600], end: [300, 600, 1_000, 1_500] };
 /** Nobody misses a newcomer, so no cue tells when its cut has had an effect. This outlasts its start and a few elections. */
 const newcomerMs = 6_000;
-/** Outlasts the wait for a response, so that a step is repeated through another node while its first request is still held back. */
+/** Long enough for a quick store, or a step with the default timeout, to repeat a request that the cut still holds back. */
 const repeatedMs = 3_000;
 const contactShare = 0.75;
 /** A shorter schedule has no time for other procedures before an upgrade. */
@@ -65,7 +65,7 @@ export function procedureRounds(all: readonly ProcedureStep[], timeLimitMs = 0):
     };
     const step = own.deal('variant', variants);
     const companions = all.filter(other => other.kind !== step.kind && isCompanion(other.procedure));
-    // A companion repeats its commands throughout, which costs more than the rest of the round.
+    // A companion repeats its commands throughout, and each may start a process in the node.
     const hasCompanion = companions.length > 0 && own.deal('company', [true, false, false]);
     interrupted(step, hasCompanion ? own.deal('companion', companions) : null, own);
     aftermath(own);

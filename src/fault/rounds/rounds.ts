@@ -144,8 +144,8 @@ function duel(context: RoundContext): void {
 }
 
 /**
- * Each leader hands on after a few writes, and the one before it returns without them. Nothing restarts and the cluster never rests, so no
- * round has more changes of leader for its time.
+ * Each leader hands on after a few writes, and the one before it returns without them. Nothing restarts and the cluster never rests, so its
+ * changes of leader are cheap.
  */
 function relay({ script, random, deal }: RoundContext): void {
   if (!script.allows(reset(leader))) return;
