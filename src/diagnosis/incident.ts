@@ -1,5 +1,5 @@
 /**
- * The incident of a case: from the last cited operation that was still right to the response that proves the violation.
+ * The incident of a case: from the last operation that was still right to the response that proves the violation.
  *
  * How it can mislead: it bounds what the clients saw. The store's state may have been wrong earlier.
  */
@@ -8,6 +8,7 @@ import { nanosPerMs } from '../base/time.ts';
 import { type History, hasTimes, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Case, Finding, Incident } from './finding.ts';
+import { survivalOf } from './survival.ts';
 
 /** Null if the case cites no operation. */
 function incidentOf(history: History, { operations }: Pick<Case, 'operations'>): Incident | null {
@@ -17,19 +18,14 @@ function incidentOf(history: History, { operations }: Pick<Case, 'operations'>):
   const proof = wrong.length > 0 ? wrong : all;
   const [first] = proof;
   if (!first) return null;
-  const [change = first] = all;
-  const [lost] = proof
-    .flatMap(read => lossOfValue(history, { write: change, read }) ?? [])
-    .toSorted((one, other) => one.to - other.to);
-  const vanished = lost ?? disappearance(history, { add: change, read: first });
-  if (vanished) return vanished;
   const completed = all.filter(({ return: end }) => Number.isFinite(end));
   const before = completed.findLast(({ return: end }) => end < first.call);
+  const vanished = disappearance(history, { promises: [before, all[0]], broken: first });
+  if (vanished) return vanished;
   const concurrent = completed.find(({ return: end }) => end > first.call);
   // Final reads alone do not say when the replicas diverged.
-  const isAfterwards = (all[0] ?? first).call > (phaseStart(history, 'heal')?.index ?? Infinity);
   return {
-    from: isAfterwards
+    from: isAfterHealing(history, all[0] ?? first)
       ? (phaseStart(history, 'main')?.time ?? 0)
       : Math.min(first.callTime, before?.callTime ?? Infinity, concurrent?.callTime ?? Infinity),
     to: proof.reduce(
@@ -39,41 +35,26 @@ function incidentOf(history: History, { operations }: Pick<Case, 'operations'>):
   };
 }
 
-const mostSearched = 20_000;
+interface Missed {
+  /** The operations that may have written or seen what `broken` lacks, the likeliest first. */
+  readonly promises: readonly (Operation | undefined)[];
+  readonly broken: Operation;
+}
 
-/** For an element that a final read lacks: from the last read of that node that had it to the next. Null if none had it. */
-function disappearance(history: History, { add, read }: Readonly<Record<'add' | 'read', Operation>>): Incident | null {
-  const has = ({ output }: Operation): boolean => Array.isArray(output) && output.includes(add.input);
-  const isFinal = read.call > (phaseStart(history, 'heal')?.index ?? Infinity);
-  if (!isFinal || add.f !== 'add' || !Array.isArray(read.output) || has(read)) return null;
-  const lacking = [read];
-  for (let id = read.id - 1; id > Math.max(add.id, read.id - mostSearched); id--) {
-    const other = history.operations.get(id);
-    if (other.outcome !== 'ok' || other.f !== read.f || other.key !== read.key || other.node !== read.node) continue;
-    if (has(other))
-      return { from: other.callTime, to: (lacking.findLast(({ call }) => call > other.return) ?? read).returnTime };
-    lacking.push(other);
+/** From the last read that still showed the data to the next read on that node. Null if none showed it. */
+function disappearance(history: History, { promises, broken }: Missed): Incident | null {
+  for (const promised of new Set(promises)) {
+    const survival = promised && promised.return < broken.call && survivalOf(history, { promised, broken });
+    if (!survival) continue;
+    // A node that lags may be wrong before another one loses the data.
+    const end = survival.firstBad.call > broken.call && !isAfterHealing(history, broken) ? broken : survival.firstBad;
+    return { from: survival.lastGood.callTime, to: Number.isFinite(end.returnTime) ? end.returnTime : end.callTime };
   }
   return null;
 }
 
-/** For the only write of a key, which a final read lacks: from when that node last showed it, or else the write, to its next read. */
-function lossOfValue(
-  history: History,
-  { write, read }: Readonly<Record<'write' | 'read', Operation>>,
-): Incident | null {
-  const lacks = ({ output = null }: Operation): boolean => output === null;
-  const isFinal = read.call > (phaseStart(history, 'heal')?.index ?? Infinity);
-  if (!isFinal || write.f !== 'write' || read.f !== 'read' || read.outcome !== 'ok' || !lacks(read)) return null;
-  const own = Array.from(history.operations.byKey().get(read.key) ?? [], id => history.operations.get(id));
-  if (write.key !== read.key || own.some(({ f, id }) => f !== 'read' && id !== write.id)) return null;
-  const reads = own.filter(
-    ({ f, outcome, node, id }) => f === 'read' && outcome === 'ok' && node === read.node && id <= read.id,
-  );
-  const shown = reads.findLast(each => !lacks(each));
-  // Until the node has shown the value, a read before healing may only be stale.
-  const since = shown?.return ?? phaseStart(history, 'settle')?.index ?? Infinity;
-  return { from: (shown ?? write).callTime, to: (reads.find(({ call }) => call > since) ?? read).returnTime };
+function isAfterHealing(history: History, { call }: Operation): boolean {
+  return call > (phaseStart(history, 'heal')?.index ?? Infinity);
 }
 
 /**

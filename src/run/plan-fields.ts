@@ -62,6 +62,7 @@ export const planFields = {
   operationTimeoutMs: { scope: 'workload', replay: 'saved' },
   patientTimeoutMs: { scope: 'workload', replay: 'saved' },
   followsWrites: { scope: 'workload', replay: 'saved' },
+  rereadsKeys: { scope: 'workload', replay: 'saved' },
   quorum: { scope: 'workload', replay: 'saved' },
   checkers: { scope: 'workload', replay: 'promise' },
   consistency: { scope: 'workload', replay: 'promise' },

@@ -87,6 +87,8 @@ export interface Plan extends DataAndLoad {
   readonly patientTimeoutMs?: number;
   /** Whether each node has one more client, which only reads what was acknowledged last. @default false */
   readonly followsWrites?: boolean;
+  /** Whether a few earlier keys are read again after each fault, if the workload has `keyAccess`. @default false */
+  readonly rereadsKeys?: boolean;
   /** Whether a fault that aims at the leaders hits only one node if every node leads. Audits set it. */
   readonly hitsOneLeader?: boolean;
   /** Time for replicas to converge after healing, once all respond. A silent replica gets three times as long. */

@@ -19,9 +19,11 @@ interface ReadingStage extends Stage {
 interface Stored {
   readonly inventory: Inventory;
   readonly access: KeyAccess;
+  /** They can date a loss, so each of them that looks wrong gets final reads. */
+  readonly rereadKeys?: readonly Key[];
 }
 
-interface Written extends ReadBack {
+interface Written extends ReadBack, Pick<Stored, 'rereadKeys'> {
   /** That of the workload, which replaces `keys`. */
   readonly inventory?: Inventory | undefined;
   readonly cold?: Stored | null | undefined;
@@ -42,13 +44,14 @@ const pauseMs = 250;
 const mostFailures = 3;
 
 export async function readBack(stage: ReadingStage, { inventory, cold, ...used }: Written): Promise<ReadBack> {
-  const own = inventory ? await readAll(stage, { inventory, access: registerAccess }, used.nextProcess) : used;
+  const own = inventory ? await readAll(stage, { ...used, inventory, access: registerAccess }, used.nextProcess) : used;
   if (!cold) return own;
   const { keys, nextProcess } = await readAll(stage, cold, own.nextProcess);
   return { keys: [...new Set([...own.keys, ...keys])], nextProcess };
 }
 
-async function readAll(stage: ReadingStage, { inventory, access }: Stored, firstProcess: ProcessId): Promise<ReadBack> {
+async function readAll(stage: ReadingStage, stored: Stored, firstProcess: ProcessId): Promise<ReadBack> {
+  const { inventory, access, rereadKeys = [] } = stored;
   const { plan, clock, signal } = stage;
   const all = inventory.keys();
   const unconfirmed = new Set(all);
@@ -87,7 +90,10 @@ async function readAll(stage: ReadingStage, { inventory, access }: Stored, first
   const suspects = [unconfirmed, contradicted].flatMap(keys => evenSample([...keys], mostSuspects));
   // The quorum proof reads these again, and a deleted key may return under another leader.
   const samples = [all, [...absent]].flatMap(keys => evenSample(keys, sampleSize));
-  return { keys: [...new Set([...samples, ...suspects])], nextProcess };
+  return {
+    keys: [...new Set([...samples, ...suspects, ...rereadKeys.filter(key => contradicted.has(key))])],
+    nextProcess,
+  };
 }
 
 function evenSample(keys: readonly Key[], count: number): readonly Key[] {

@@ -116,6 +116,7 @@ consistency: sequential
       network: 'overlay',
       concurrency: 6,
       rate: 100,
+      rereadsKeys: true,
       timeLimitMs: 15_000,
       operationTimeoutMs: 2500,
       convergenceDeadlineMs: 10_000,

@@ -87,6 +87,6 @@ test('among lost values, the one that was seen to disappear comes first', () => 
   const report = reportOfStory(lines.join('\n'), { checkers: ['read-back'] });
   expect(report.data.diagnosis.findings[0]?.cases.slice(0, 2).map(({ incident }) => incident)).toEqual([
     { from: 500e6, to: 571e6 },
-    { from: 10e6, to: 13_001e6 },
+    { from: 10e6, to: 13_005e6 },
   ]);
 });

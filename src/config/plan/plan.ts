@@ -120,7 +120,7 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
     ...(request.liveness === undefined ? {} : { liveness: request.liveness }),
     ...(request.quorum && { quorum: request.quorum }),
   };
-  return { ...plan, ...neededByFaults(plan, slower) };
+  return { ...plan, ...neededByFaults(plan, slower), rereadsKeys: true };
 }
 
 /** Faults that react to the store come with the clients that can see what they do. */

@@ -145,6 +145,7 @@ const oneRun = {
   operationTimeoutMs: milliseconds.positive(),
   patientTimeoutMs: milliseconds.positive().exactOptional(),
   followsWrites: z.boolean().exactOptional(),
+  rereadsKeys: z.boolean().exactOptional(),
   hitsOneLeader: z.boolean().exactOptional(),
   convergenceDeadlineMs: milliseconds,
   lateDeadlineMs: milliseconds.exactOptional(),

@@ -30,6 +30,7 @@ export function workloadAfter(run: StartedRun, events: readonly HistoryEvent[]):
   const { nodes, concurrency, activeKeys } = plan;
   return {
     keys: keysForFinalReads(inventory?.keys() ?? [...keys]),
+    rereadKeys: [],
     accounts,
     inventory,
     nextProcess: run.activity.nextProcess,

@@ -50,6 +50,7 @@ export class StoreWatch implements StoreView {
   awaitedElections = 0;
   /** How many requests have succeeded. */
   servedCount = 0;
+  endedFaults = 0;
   /** The nodes that served a request before the first fault. */
   readonly usualServers = new Set<NodeName>();
   /** The nodes that claimed to lead when the faults began. */
@@ -144,7 +145,10 @@ export class StoreWatch implements StoreView {
     const majority = groups.filter(side => 2 * side.length > divided.length).flat();
     const hit = { nodes: takesDown ? targets : divided.filter(node => !majority.includes(node)), until: Infinity };
     this.hits.push(hit);
-    return () => void (hit.until = this.options.clock.now());
+    return () => {
+      hit.until = this.options.clock.now();
+      this.endedFaults++;
+    };
   }
 
   wasHit(node: NodeName, since: Nanos): boolean {

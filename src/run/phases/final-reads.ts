@@ -72,6 +72,7 @@ function readKeysBack(run: StartedRun, { data, workload, healed: { recovery } }:
     { ...run, recovery },
     {
       keys: workload?.keys ?? [],
+      rereadKeys: workload?.rereadKeys ?? [],
       inventory: workload?.inventory,
       cold: data.cold,
       nextProcess: workload?.nextProcess ?? data.nextProcess,

@@ -31,6 +31,7 @@ import { SharedFaults } from '../mix/shared-faults.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
 import { slackOf } from '../nemesis/schedule-time.ts';
 import { showsStaleReads, WaitingReads } from '../nemesis/waiting-reads.ts';
+import { Rereads } from '../rereads.ts';
 import type { Roles } from '../roles.ts';
 import { takesClients } from '../spares.ts';
 import { type Asking, askClients, type Stage } from '../stage.ts';
@@ -48,6 +49,7 @@ export interface RunningFaults extends AsyncDisposable {
 /** What the later phases must know about the clients' operations. */
 export interface WorkloadResult {
   readonly keys: readonly Key[];
+  readonly rereadKeys: readonly Key[];
   /** Null when it is enough that the nodes agree. */
   readonly accounts: Accounts | null;
   readonly inventory: Inventory | undefined;
@@ -132,8 +134,8 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   let invocations = 0;
   const { store, cues } = faults.nemesis;
   const paced = underLoad({ ...run, ...load, cues }, random.fork('stagger'), main);
-  const limitNanos = (plan.timeLimitMs + slackOf(plan)) * nanosPerMs;
-  const limited = plan.schedule.some(hasCue) ? paced : timeLimit(limitNanos, paced);
+  const rereads = rereadsOf(run, { data, faults });
+  const limited = untilTimeLimit(run, rereads?.among(paced) ?? paced);
   const nextProcess = await askClients(run, {
     ...clientsFor(run, limited, load),
     takesClients: node => takesClients(run, node),
@@ -170,7 +172,23 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   const used = inventory?.keys() ?? [...keys];
   // A workload that takes a new key for nearly every operation would spend longer on its final reads than on its faults.
   const isAffordable = (plan.keyAgeMs !== undefined && !plan.shape) || 2 * used.length * nodes.length <= invocations;
-  return { keys: isAffordable ? used : keysForFinalReads(used), accounts, inventory, nextProcess, generator };
+  const finalKeys = isAffordable ? used : keysForFinalReads(used);
+  return { keys: finalKeys, rereadKeys: [...(rereads?.keys ?? [])], accounts, inventory, nextProcess, generator };
+}
+
+function rereadsOf({ plan, workload }: StartedRun, { data, faults }: Inputs): Rereads | null {
+  if (!plan.rereadsKeys || !workload.keyAccess || plan.schedule.length === 0) return null;
+  return new Rereads({
+    workload,
+    readFunctions: readFunctionsOf(workload, []),
+    nodes: plan.nodes,
+    coldKeys: data.cold?.inventory.keys().slice(0, 1) ?? [],
+    endedFaults: () => faults.nemesis.store.endedFaults,
+  });
+}
+
+function untilTimeLimit({ plan }: StartedRun, generator: Generator<Invocation>): Generator<Invocation> {
+  return plan.schedule.some(hasCue) ? generator : timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, generator);
 }
 
 /** Adds the clients that follow writes, and makes every second client of a node patient, if the plan says so. */
