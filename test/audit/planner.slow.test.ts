@@ -16,6 +16,7 @@ import { describeSystem } from '../../src/run/plan.ts';
 import { requirePossible } from '../../src/run/run.ts';
 import { withLastRestart } from '../../src/audit/planner/modifiers.ts';
 import { Planner } from '../../src/audit/planner/planner.ts';
+import { underCommonFaults } from '../../src/audit/recipes/singles.ts';
 import type { Episode } from '../../src/audit/planner/space.ts';
 import { extremes } from '../../src/audit/recipes/extremes.ts';
 import { episodeOf } from '../../src/audit/recipes/recipe.ts';
@@ -451,4 +452,11 @@ test('a power loss of most replicas shares its episode with no other fault, and 
     }),
     { numRuns: 3 },
   );
+});
+
+test('a workload that must avoid partitions meets only the other plain faults', () => {
+  const moves = etcd.space.moves.filter(({ kind }) => kind !== 'partition');
+  expect(moves.map(({ kind }) => kind)).toContain('snapshot-transfer');
+  const recipe = underCommonFaults(etcd.space.workloads[0], { ...etcd.space, moves }, 1);
+  expect(recipe.moves.map(({ kind }) => kind)).toEqual(['kill', 'pause']);
 });

@@ -51,7 +51,9 @@ function commonFaults(
   workload: WorkloadChoice,
   { moves, nodeCounts: [nodes = 1] }: Space,
 ): readonly (readonly Move[])[] {
-  const usable = moves.filter(move => move.rank === 1 && canMix(move) && !move.when && fits(move, { nodes, workload }));
+  // A fault that needs a prepared cluster is no stand-in for a plain one that the audit avoids.
+  const isPlain = (move: Move): boolean => move.rank === 1 && canMix(move) && !move.when && !move.needsFreshCluster;
+  const usable = moves.filter(move => isPlain(move) && fits(move, { nodes, workload }));
   return ['partition', 'crash', 'pause'].flatMap(name =>
     kindsIn(usable.filter(({ family }) => family === name)).slice(0, 1),
   );
