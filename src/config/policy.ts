@@ -56,6 +56,9 @@ function bugPolicy(planned: PlannedRun): Pick<Policy, 'bugs' | 'replayOf' | 'ski
   };
 }
 
+/** The extent of a bug varies widely between runs, so fewer say nothing about its limit. */
+const leastSamples = 3;
+
 /** How the run differs from the plan with which the extent was measured. */
 function comparison(
   cause: MeasuredCause,
@@ -71,7 +74,9 @@ function comparison(
   const repeats = triggersIn(plan) / triggersIn(cause.plan);
   return {
     ...(repeats > 1 && { repeats }),
-    ...((!isAlike || isExploratory || plan.episode !== undefined) && { hasOtherLoad: true }),
+    ...((!isAlike || cause.rate.failed < leastSamples || isExploratory || plan.episode !== undefined) && {
+      hasOtherLoad: true,
+    }),
   };
 }
 

@@ -66,7 +66,7 @@ export interface Cause {
   readonly operations?: number;
   /** Set in the policy of a run that has more faults of the trigger than that plan: how many times as many. */
   readonly repeats?: number;
-  /** Set in the policy of an episode, and of a run whose workload or node count is not that of the plan. */
+  /** Set in the policy of an episode, of a run whose workload or node count is not that of the plan, and if the bug has too few samples. */
   readonly hasOtherLoad?: boolean;
 }
 

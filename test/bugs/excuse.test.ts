@@ -271,9 +271,9 @@ test.each([
 });
 
 test('a cause that was measured under another load does not lift the limit of this one', () => {
-  const cause = { trigger: [], symptoms: ['stale-read'], extent: { 'stale-read': 10 } };
+  const cause = { trigger: [], symptoms: ['duplicate'], extent: { duplicate: 10 } };
   const policy = policyOf({}, { causes: [cause, { ...cause, hasOtherLoad: true }] });
-  expect(decide(recordOf('stale-read', { extent: 99 }), policy).got).toBe('fail');
+  expect(decide(recordOf('duplicate', { extent: 99 }), policy).got).toBe('fail');
 });
 
 test.each([
@@ -336,4 +336,15 @@ test('the mark of a known bug names its own finding when another one is new', ()
   expect(knownInWords([{ signature: 'stale-read:w', title: 'Stale' }, known])).toEqual([
     expect.stringContaining('"Lost"'),
   ]);
+});
+
+test.each([
+  ['stale-read', 5, 'known'],
+  ['stale-or-lost', 5, 'known'],
+  ['stale-read', 55, 'worse'],
+])('many more of %s, with %i in its own plan, are %s', (symptom, again, state) => {
+  const policy = policyOf({ trigger: [], symptoms: [symptom], extent: { [symptom]: 5 } });
+  const found = [{ symptom, extent: again }];
+  const { blocking, waived } = decide(recordOf(symptom, { extent: 55 }), policy, { found });
+  expect(state === 'worse' ? blocking : waived).toMatchObject([{ bug: { state } }]);
 });

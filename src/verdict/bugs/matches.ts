@@ -7,6 +7,7 @@
  */
 import { type Fingerprint, identifiesCrash } from '../../base/fingerprint.ts';
 import {
+  areRelated,
   type Cause,
   isTriggeredBy,
   type KnownBug,
@@ -173,6 +174,8 @@ const massiveShare = 0.1;
 
 /** So much damage is not this bug, whatever its own plan shows. Only lost writes are counted alike under every load. */
 export function isFarBeyond({ cause, symptom, violation: { extent = 1 } }: Match, served = 0): boolean {
+  // These leave no damage. Their number depends on how long a replica happens to be behind.
+  if (areRelated(symptom, 'stale-read')) return false;
   if (cause.hasOtherLoad && (symptom !== 'lost-write' || extent <= massiveShare * served)) return false;
   const [scale, usual] = [Math.max(scaleOf(cause, served), cause.repeats ?? 1), largestExtent(cause)];
   // No plan can confirm that a small loss has become massive under another load.
