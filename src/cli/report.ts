@@ -151,7 +151,7 @@ function runText(run: RecordedRun): string {
     title: titleOf(header),
     judgement: { results, diagnosis, truncated, notes, operations: citedOperations(run) },
     verdict,
-    closing: [...remarksOn(facts), `rerun:  ${runAgain(shownPath(findingPlan(directory, null)))}`],
+    closing: [...remarksOn(facts), `rerun:  ${runAgain(shownPath(findingPlan(directory, null)), verdict.cause)}`],
     colour: usesColour(),
     width: textWidth(),
   });

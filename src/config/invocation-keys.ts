@@ -58,7 +58,7 @@ const keys = {
     auditHelp:
       'the budget, which begins once images are built; the checks under way are finished after it (default: 10m)',
     common: ['run', 'audit'],
-    conflicts: ['runs', 'plan', 'watch'],
+    conflicts: ['runs', 'watch'],
     perShard: true,
   }),
   learn: key(boolean, {

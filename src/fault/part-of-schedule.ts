@@ -28,6 +28,17 @@ export function timetableOf(faults: readonly ScheduledFault[], { leadMs, tailMs 
   return { schedule, timeLimitMs: Math.max(...schedule.map(({ endMs }) => endMs)) + tailMs };
 }
 
+/** The whole timetable so many times, after `leadMs` without faults. */
+export function inARow(
+  { schedule, timeLimitMs }: Timetable,
+  { times, leadMs = 0 }: { readonly times: number; readonly leadMs?: number },
+): Timetable {
+  const all = Array.from({ length: times }, (_, turn) => leadMs + turn * timeLimitMs).flatMap(laterMs =>
+    schedule.map(fault => ({ ...fault, beginMs: fault.beginMs + laterMs, endMs: fault.endMs + laterMs })),
+  );
+  return { schedule: all.map((fault, at) => ({ ...fault, id: at + 1 })), timeLimitMs: leadMs + times * timeLimitMs };
+}
+
 /**
  * The faults that are `wanted`, at their own times. A cue waits for the effect of the latest fault, but belongs to whichever step comes
  * next. So it passes to a remaining step if a fault with that target remains, and otherwise no longer waits for an election. A wait

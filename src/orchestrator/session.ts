@@ -70,7 +70,7 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
 export interface AttemptOptions
   extends SessionOptions,
     Partial<Pick<Policy, 'expect'>>,
-    Pick<RunOptions, 'wrapUp' | 'mix' | 'earlierData'> {
+    Pick<RunOptions, 'wrapUp' | 'mix' | 'earlierData' | 'endsAtViolation'> {
   /** Whether its directory goes to `trials/` instead of `runs/`. @default false */
   readonly isTrial?: boolean;
   /** See `EvidenceOptions`. @default false */

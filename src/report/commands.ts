@@ -9,8 +9,9 @@ export function ordealCommand(...words: readonly string[]): string {
   return ['npx ordeal', ...words.map(shellWord)].join(' ');
 }
 
-export function runAgain(planPath: string): string {
-  return ordealCommand('run', '--plan', planPath);
+/** With the signature of a finding, it tries until that shows. */
+export function runAgain(planPath: string, signature?: string): string {
+  return withFlags(ordealCommand('run', '--plan', planPath), { until: signature });
 }
 
 /** Runs the system of a plan with new choices. A configured system is found in the configuration of the current folder. */

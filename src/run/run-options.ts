@@ -31,6 +31,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'>, Partial<Pick<P
   readonly wrapUp?: AbortSignal | undefined;
   /** Aborted when a run of the mix has proved a violation. That ends the main phase. */
   readonly violationProved?: AbortSignal;
+  /** Whether that also ends the wait for a store that does not recover. @default false */
+  readonly endsAtViolation?: boolean;
   /** The guarantees that an audit has already seen broken under these faults; see `Recovery`. @default none */
   readonly brokenBefore?: readonly Guarantee[];
   /** Set for the episodes of an audit. */

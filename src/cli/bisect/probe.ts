@@ -13,7 +13,7 @@ import { entryOf } from '../../journal/entry.ts';
 import type { Tally, Trial } from '../../orchestrator/bisect/bisection.ts';
 import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
 import { withoutTrigger } from '../../orchestrator/bugs/faults.ts';
-import { durationMsOf, findCause, runExperiment } from '../../orchestrator/bugs/find-cause.ts';
+import { durationMsOf, findCause, firstTrial, runExperiment } from '../../orchestrator/bugs/find-cause.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { endedRun } from '../../orchestrator/ended-run.ts';
 import { Pool } from '../../orchestrator/pool/pool.ts';
@@ -85,10 +85,14 @@ function say(sentence: string): void {
 type Options = Parameters<typeof runExperiment>[1];
 
 async function withTrigger(request: ProbeRequest, options: Options): Promise<MeasuredCause> {
-  const { cause, unexplained: violation } = request.sought;
-  if (!violation) return cause;
-  const failure = { planned: { ...(await planHere(request)), savedBugs: [] }, violation, kinds: cause.trigger };
-  const found = await findCause(failure, { ...options, runs: runsForCause, onStep: say });
+  const { cause, unexplained } = request.sought;
+  if (!unexplained) return cause;
+  const failure = { ...unexplained, planned: { ...(await planHere(request)), savedBugs: [] }, kinds: cause.trigger };
+  const experiments = { ...options, runs: runsForCause, onStep: say };
+  // A fingerprint identifies the bug, whatever its trigger is.
+  if (cause.trigger.length === 0)
+    return { ...cause, plan: bugPlanOf((await firstTrial(failure, experiments)).plan, cause.plan.tuning) };
+  const found = await findCause(failure, experiments);
   return found ? { ...cause, trigger: found.cause.trigger, plan: bugPlanOf(found.plan, cause.plan.tuning) } : cause;
 }
 

@@ -11,11 +11,10 @@ import { loadBugs } from '../../config/bugs/read-bug.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
 import { areRelated, type BugPlace, type KnownBug } from '../../diagnosis/known-bug.ts';
 import { bugPlanOf } from '../../orchestrator/bugs/file-bug.ts';
-import { causeOf } from '../../orchestrator/bugs/find-cause.ts';
+import { causeOf, type Failure } from '../../orchestrator/bugs/find-cause.ts';
 import type { MeasuredCause } from '../../run/plan.ts';
 import { kindsBefore, leadsAt } from '../bugs/failures.ts';
 import { kindsIn, withOnlyKinds } from '../../orchestrator/bugs/faults.ts';
-import type { ViolationProblem } from '../../verdict/record.ts';
 
 export interface Sought extends BugPlace {
   readonly title: string;
@@ -26,8 +25,8 @@ export interface Sought extends BugPlace {
   readonly folder: string;
   /** Whether it counts only if it is much worse than on file. */
   readonly isWorse?: boolean;
-  /** Set while experiments have yet to find its trigger. */
-  readonly unexplained?: ViolationProblem | undefined;
+  /** Set while experiments have yet to find its trigger, or a plan that shows it often. */
+  readonly unexplained?: Pick<Failure, 'violation' | 'suspects'> | undefined;
   /** The program of a run that had no configuration. */
   readonly bin?: string;
 }
@@ -75,12 +74,20 @@ export async function soughtBug(
   const cause = causeOf({ violation, planned: { plan } }, kinds);
   // Without a fingerprint, its other faults may set off another bug with the same symptom.
   const isIdentified = cause.fingerprint !== undefined && !cause.fingerprint.weak;
-  const own = bugPlanOf(isIdentified ? plan : withOnlyKinds(plan, kinds), filing.tuning);
+  const own = isIdentified ? plan : withOnlyKinds(plan, kinds);
+  // Omitting faults renumbers the others.
+  const kept = plan.schedule.filter(({ kind }) => kindsIn(own).includes(kind));
+  const suspects = lead.suspects.flatMap(id => own.schedule[kept.findIndex(fault => fault.id === id)]?.id ?? []);
   return {
     ...filing,
     title: distinctTitle(violation),
-    unexplained: isIdentified || kinds.length === 0 ? undefined : violation,
-    cause: { ...cause, trigger: isIdentified ? [] : kinds, plan: own, rate: { failed, runs } },
+    unexplained: kinds.length === 0 ? undefined : { violation, suspects },
+    cause: {
+      ...cause,
+      trigger: isIdentified ? [] : kinds,
+      plan: bugPlanOf(own, filing.tuning),
+      rate: { failed, runs },
+    },
     others: loadBugs(knownBugs ?? filing.folder),
     ...('command' in plan.system &&
       filing.configuration === undefined && { bin: plan.system.command.map(shellWord).join(' ') }),

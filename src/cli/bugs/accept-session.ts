@@ -16,7 +16,9 @@ import { bugPlanOf, bugsOnFile, type Filed, fileBug, type Notes } from '../../or
 import { type ExperimentOptions, findCause, type Measured, runExperiment } from '../../orchestrator/bugs/find-cause.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
+import { suspectsOf } from '../../orchestrator/suspects.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
+import { rateInWords } from '../../report/rate.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
@@ -158,7 +160,7 @@ async function acceptOne(
   using share = signalAfter(systemClock(), failureShare * leftMs());
   const kinds = kindsBefore(lead).filter(kind => kindsIn(planned.plan).includes(kind));
   const measured = await findCause(
-    { planned, violation, kinds },
+    { planned, violation, kinds, suspects: lead.suspects },
     { ...options, noNewRuns: AbortSignal.any([noNewRuns, share.signal]) },
   );
   if (!measured || signal.aborted) return null;
@@ -208,16 +210,14 @@ async function plannedOf({ source, filing }: Lead, config: string | undefined): 
   return { ...(await replayOn(current, bugPlanOf(loadPlan({ plan: source }), filing.tuning))), quarantines: [] };
 }
 
-function leadsIn(
-  { blocking, waived, record, plan }: CaseOutcome,
-  { filing, quarantine }: Lead,
-  planned: PlannedRun,
-): readonly Lead[] {
+function leadsIn(outcome: CaseOutcome, { filing, quarantine }: Lead, planned: PlannedRun): readonly Lead[] {
+  const { blocking, waived, record, plan } = outcome;
   if (!record) return [];
   return [...blocking, ...waived].map(marked => {
     // The mark names the provisional bug of the experiment, which is never filed.
     const { bug: _, ...violation } = marked;
-    return { violation, record, filing, quarantine, source: withPlan(planned, plan) };
+    const suspects = suspectsOf(outcome, violation.signature) ?? [];
+    return { violation, record, filing, quarantine, suspects, source: withPlan(planned, plan) };
   });
 }
 
@@ -248,7 +248,7 @@ function filedText({ bug, change }: Filed, { cause, rate, isConfirmed }: Measure
     : 'trigger and a related symptom, unless that does far more damage or loses much older data';
   const lines = [
     `${change}: ${shownPath(bug.file)}`,
-    `  It excuses ${causeInWords(cause)}, and showed in ${rate.failed} of ${countOf(rate.runs, 'run')}.`,
+    `  It excuses ${causeInWords(cause)}, and ${rateInWords(rate)}.`,
     cause.trigger.length === 0 && !cause.fingerprint
       ? '  It needs no fault, so it hides every bug with a related symptom, under any fault. Fix it soon.'
       : `  It cannot be told from another bug with the same ${what}.`,

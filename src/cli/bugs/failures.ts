@@ -12,6 +12,7 @@ import { readOutcome } from '../../journal/directories/read-outcome.ts';
 import { journalsFolder } from '../../journal/file.ts';
 import { findingPlan } from '../../journal/finding-plan.ts';
 import type { Journal } from '../../journal/schema.ts';
+import { suspectsBeside } from '../../orchestrator/suspects.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { faultsBefore } from '../../verdict/bugs/matches.ts';
@@ -30,6 +31,8 @@ export interface Lead {
   readonly record: RunRecord;
   /** Its plan, or the file that has it. */
   readonly source: PlannedRun | string;
+  /** See `incidentPlans`. */
+  readonly suspects: readonly number[];
   readonly filing: Filing;
   /** The entries that applied to the stored run. */
   readonly quarantine: Policy['quarantine'];
@@ -88,6 +91,7 @@ function leadsOfRun(path: string): readonly Lead[] {
         record,
         filing,
         source,
+        suspects: suspectsBeside(source, violation.signature),
         quarantine: policy?.quarantine ?? [],
         isShrunk: source === directory.minimalPlan,
       };

@@ -20,6 +20,7 @@ import { suspectsIn } from '../../orchestrator/suspects.ts';
 import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
 import { excusedSignatures } from '../../verdict/bugs/matches.ts';
 import { runAgain } from '../../report/commands.ts';
+import { rateInWords } from '../../report/rate.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { readRun } from '../../report/run-report/run-report.ts';
@@ -149,7 +150,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     model: planned.workload.model ?? undefined,
   };
   using time = signalAfter(systemClock(), historyBudgetMs(flags.budget));
-  const reproduce = runAgain(shownPath(file));
+  const reproduce = runAgain(shownPath(file), signature);
   // That a node has died is in no history.
   const isInHistory = diagnosis.findings.some(each => signaturesOf(each).includes(signature));
   const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, wrapUp: time.signal }) : '';
@@ -157,7 +158,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     planLine(plan),
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),
     example
-      ? `It fails in ${inWords(after)}${before ? `; the original plan failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
+      ? `It ${rateInWords(after)}${before ? `; the original plan failed in ${inWords(before)}` : ''}. This took ${showHours(elapsedMs)}.`
       : notAgain(after),
     ...cutShort,
     `  rerun:    ${reproduce}`,

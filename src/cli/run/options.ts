@@ -50,6 +50,12 @@ const flags: readonly Flag[] = [
   { flag: '--watch', help: 'rerun when the configuration or your program changes, failed cases first', run: 'system' },
   { flag: '--plan <file>', help: 'repeat an earlier run from its plan.json', run: 'system' },
   {
+    flag: '--until <signature>',
+    help: 'with --plan: repeat the faults around this finding until it shows, or until that has become unlikely',
+    run: 'system',
+    conflicts: ['episodes', 'runs', 'shard', 'learn', 'regressions', 'watch'],
+  },
+  {
     flag: '--shard <i/n>',
     help: 'run every n-th episode, starting with the i-th; all shards need the same --seed',
     run: 'episodes',

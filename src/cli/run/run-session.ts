@@ -18,6 +18,7 @@ import { regressionsOf } from '../bugs/regressions.ts';
 import { roundsOf } from './cases.ts';
 import { Session } from './session.ts';
 import type { SessionFlags } from './session-flags.ts';
+import { untilShown } from './until-shown.ts';
 import type { PlannedWork } from './work.ts';
 import { sum } from '../../base/sum.ts';
 import { kindsIn } from '../../orchestrator/bugs/faults.ts';
@@ -37,6 +38,7 @@ interface WorkFlags extends ChoiceFlags, EpisodeFlags, Pick<SessionFlags, 'regre
   readonly profile?: string;
   readonly case?: readonly string[];
   readonly runs?: number;
+  readonly until?: string;
 }
 
 export interface RunFlags extends WorkFlags, Omit<SessionFlags, keyof WorkFlags> {
@@ -74,7 +76,16 @@ export async function planWork(
   reading = readAsked(target, flags),
 ): Promise<PlannedWork> {
   const file = await reading;
+  if (flags.until !== undefined)
+    return {
+      works: [await untilShown(file, flags.until)],
+      isSingle: false,
+      seed: undefined,
+      configuration: file.written,
+    };
   const { runs = 1, regressions, jobs, episodes, for: forMs, shard, learn } = flags;
+  if (flags.plan !== undefined && forMs !== undefined)
+    throw conflict('--for cannot be combined with a plain --plan', 'omit it, or add --until and the signature');
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
   const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
   if (!hasEpisodes && needless) {

@@ -53,7 +53,7 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
       ...(verdict.cause === undefined ? [] : [`signature: ${verdict.cause}`]),
       `report: ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `files:  ${shownPath(directory.path)}/`,
-      `rerun:  ${runAgain(shownPath(findingPlan(directory, null)))}`,
+      `rerun:  ${runAgain(shownPath(findingPlan(directory, null)), verdict.cause)}`,
     ],
     colour: usesColour(),
     width: textWidth(),

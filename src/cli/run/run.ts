@@ -24,6 +24,7 @@ const details = (): string => `  $ ordeal run toy --bug lost-write --fault parti
   $ ordeal run my-store.yaml --attach my-project   a compose project that is already running
   $ ordeal run my-store.yaml --for 2h              as many short runs as fit into two hours, in parallel
   $ ordeal run --plan .ordeal/latest/plan.json     repeat an earlier run
+  $ ordeal run --plan .ordeal/latest/plan.json --until lost-write:lin-kv   try until its finding shows again
 
 Every flag that describes the test is a configuration key too. A configuration can also describe a custom store:
   system:                          a built-in system by name, or yours by image, build or compose

@@ -2,7 +2,7 @@
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
-import type { Cue } from '../cue.ts';
+import type { Cue, Cued } from '../cue.ts';
 import { procedureRounds, type ProcedureStep } from './procedures.ts';
 import { type RoundContext, type RoundName, rounds } from './rounds.ts';
 import { type Draft, Script, type Step } from './script.ts';
@@ -73,6 +73,11 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     timeMs += Math.ceil(fit * script.timeMs);
   }
   return overlap ? faults : oneAtATime(faults);
+}
+
+/** Whether the fault waits for the recovery between two rounds. The first of a schedule does not. */
+export function beginsRound({ beginsOn }: Cued): boolean {
+  return beginsOn?.everyNode === true && beginsOn.writes !== undefined;
 }
 
 /** The first `inOrder` rounds are not shuffled. */

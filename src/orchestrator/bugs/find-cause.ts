@@ -23,6 +23,8 @@ import type { ViolationProblem } from '../../verdict/record.ts';
 import type { CaseOutcome } from '../case.ts';
 import { endedRun } from '../ended-run.ts';
 import type { Pool } from '../pool/pool.ts';
+import { incidentPlans } from '../reproduce/incident-plans.ts';
+import { reproduce } from '../reproduce/reproduce.ts';
 import { kindsIn, withOnlyKinds } from './faults.ts';
 import { nodeDied } from '../../checker/violations.ts';
 
@@ -32,6 +34,8 @@ export interface Failure {
   readonly violation: ViolationProblem;
   /** The planned kinds of the faults that came before it, the likeliest cause first. */
   readonly kinds: readonly string[];
+  /** See `incidentPlans`. @default none */
+  readonly suspects?: readonly number[];
 }
 
 export interface Measured extends Required<Pick<MeasuredCause, 'rate' | 'extent' | 'operations'>> {
@@ -61,9 +65,7 @@ const confirmations = 3;
 /** Null if there was no time for a run. Rejects if the plan cannot start. */
 export async function findCause(failure: Failure, options: ExperimentOptions): Promise<Measured | null> {
   const { runs, noNewRuns, onStep } = options;
-  const { savedState: _state, ...original } = failure.planned.plan;
-  // A busy machine must not skip a fault of an experiment.
-  let best: Trial = { plan: { ...original, isElastic: true }, kinds: failure.kinds, outcomes: [] };
+  let best = await firstTrial(failure, options);
   let rounds = 0;
   const failures = (): number => best.outcomes.filter(each => shows(each, failure)).length;
   const isSettled = (): boolean => failures() >= Math.min(confirmations, runs) || best.outcomes.length >= runs;
@@ -93,6 +95,33 @@ export async function findCause(failure: Failure, options: ExperimentOptions): P
   const reseeded = await runReseeded(best, failure, options);
   const cause = commonCause(causeOf(failure, triggerOf(best, failure)), [...best.outcomes, ...reseeded]);
   return { ...measure(best, cause, failure), isConfirmed: rounds > 0 && failures() > 0 };
+}
+
+/** The rounds around the incident, if they show the failure. Otherwise its whole plan. */
+export async function firstTrial(failure: Failure, options: ExperimentOptions): Promise<Trial> {
+  const { savedState: _state, ...saved } = failure.planned.plan;
+  // A busy machine must not skip a fault of an experiment.
+  const whole: Trial = { plan: { ...saved, isElastic: true }, kinds: failure.kinds, outcomes: [] };
+  const parts = incidentPlans({ ...failure.planned, plan: whole.plan }, failure.suspects ?? []).map((plan): Trial => {
+    const kinds = new Set([...failure.kinds.filter(kind => kindsIn(plan).includes(kind)), ...kindsIn(plan)]);
+    return { plan, kinds: [...kinds], outcomes: [] };
+  });
+  if (parts.length === 0) return whole;
+  // More repetitions do more damage, which the bug's file would then excuse. So a plan that is hardly longer gets the first chance.
+  if (parts.some(({ plan }) => 1.5 * plan.timeLimitMs >= whole.plan.timeLimitMs)) {
+    const outcome = await runTrial(whole, failure, options);
+    if (!outcome || shows(outcome, failure)) return whole;
+  }
+  const shown = await reproduce(
+    { parts, whole },
+    {
+      atMost: options.runs,
+      noNewRuns: options.noNewRuns,
+      run: (trial, stops) => runTrial(trial, failure, { ...options, ...stops }),
+      shows: outcome => shows(outcome, failure),
+    },
+  );
+  return shown ?? whole;
 }
 
 /** The restarts after a known crash are kills that no trial can omit. They stay in the trigger unless the failure has shown before any. */

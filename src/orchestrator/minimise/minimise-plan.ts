@@ -8,6 +8,7 @@
  * a few plans are tried that are a little larger.
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { countOf } from '../../base/text.ts';
 import { type Clock, nanosPerMs, signalAfter, systemClock } from '../../base/time.ts';
 import type { Identified } from '../../diagnosis/signature.ts';
 import { shows } from '../../verdict/run.ts';
@@ -16,6 +17,7 @@ import type { CaseOutcome } from '../case.ts';
 import { suspectsOf } from '../suspects.ts';
 import type { Pool } from '../pool/pool.ts';
 import { type Counts, repeat } from '../pool/repeat.ts';
+import { incidentPlans } from '../reproduce/incident-plans.ts';
 import { neededKinds } from './needed-kinds.ts';
 import { fewerFaults, fewerWorkloads, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
@@ -117,6 +119,8 @@ async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omi
     best = await count({ words: 'the original plan', plan: planned.plan }, { needed: 0, runs });
     onStep('the original plan', best.counts, true);
   }
+  const original = best;
+  if (!isCertain) await takeOne(aroundIncident(planned, options.suspects), Math.max(1, failuresPer(runs, original)));
   const first = best;
   // A rate that has risen may fall a little, but never below the first one.
   const needed = (): number => Math.max(1, failuresPer(runs, first), failuresPer(runs, best) - 1);
@@ -125,7 +129,7 @@ async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omi
     for (const reduce of reductions) while (await takeOne(reduce(now(), suspects()), needed()));
     while (await takeOne(surerPlans(now()), failuresPer(runs, best) + 2));
   }
-  const common = { before: isRepeated ? first.counts : null, isCutShort: isCutShort && !signal.aborted };
+  const common = { before: isRepeated ? original.counts : null, isCutShort: isCutShort && !signal.aborted };
   // The original gets one run if no step was taken and time is left, or if nothing has run at all.
   if (best.counts.runs === 0 && (leftMs() > 0 || missed.size === 0))
     best = await countFailures(planned, 'the original plan', { ...options, needed: 0, runs: 1, noNewRuns: signal });
@@ -146,8 +150,16 @@ async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omi
   return { ...common, plan: result.plan, after, example: result.example ?? best.example };
 }
 
+function aroundIncident(planned: PlannedRun, suspects: readonly number[]): readonly PlanStep[] {
+  return incidentPlans(planned, suspects).map(plan => ({
+    words: `the rounds around the incident, repeated (${countOf(plan.schedule.length, 'fault')})`,
+    plan,
+  }));
+}
+
+/** One run is no rate, so a second that there was no time for counts as passed. */
 function failuresPer(runs: number, { counts }: Tried): number {
-  return counts.runs === 0 ? 0 : (runs * counts.failed) / counts.runs;
+  return (runs * counts.failed) / Math.max(counts.runs, Math.min(runs, 2));
 }
 
 function together(one: Counts, other: Counts): Counts {

@@ -7,7 +7,7 @@ import type { AwaitedState } from '../../fault/awaited-state.ts';
 import { repetitionStep } from '../../fault/cue.ts';
 import { lengthOf, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
-import { type Margins, onlyFaults, timetableOf } from '../../fault/part-of-schedule.ts';
+import { inARow, type Margins, onlyFaults, timetableOf } from '../../fault/part-of-schedule.ts';
 import { namesIn } from '../../fault/target.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { describedNodes } from '../../system/described/described.ts';
@@ -216,18 +216,7 @@ export function largerAgain(plan: Plan, whole: Plan): readonly PlanStep[] {
     plan: { ...plan, concurrency, rate: whole.rate },
   };
   const times = Math.floor(fewFaults / Math.max(1, plan.schedule.length));
-  const repeated = ({ schedule, timeLimitMs, ...rest }: Plan): Plan => ({
-    ...rest,
-    timeLimitMs: times * timeLimitMs,
-    schedule: Array.from({ length: times }, (_, round) => round).flatMap(round =>
-      schedule.map(({ id, beginMs, endMs, ...fault }) => ({
-        ...fault,
-        id: id + round * schedule.length,
-        beginMs: beginMs + round * timeLimitMs,
-        endMs: endMs + round * timeLimitMs,
-      })),
-    ),
-  });
+  const repeated = (once: Plan): Plan => ({ ...once, ...inARow(once, { times }) });
   const longer = [
     { words: `the plan ${times} times in a row`, plan: repeated(plan) },
     { words: `the plan ${times} times in a row, with ${busy.words}`, plan: repeated(busy.plan) },

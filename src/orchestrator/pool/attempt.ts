@@ -133,6 +133,7 @@ async function onJob(
     ...options,
     wrapUp,
     ...(isEpisode && { reported: reportedBy(place.journal, each.name) }),
+    ...(each.endsAtViolation && { reported: [], endsAtViolation: true }),
     starvation: () => starvationIn(loadSince(before, meter)),
     cluster: job,
     keep: 'failures',

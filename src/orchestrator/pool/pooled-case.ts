@@ -21,6 +21,8 @@ export interface PooledCase extends PlannedCase, Partial<Omit<Stops, 'noNewRuns'
   readonly mayNotStart?: boolean;
   /** Whether its result must not depend on what ran before. @default false */
   readonly needsNewCluster?: boolean;
+  /** Whether it ends soon after a wrong response, without waiting for a store that does not recover. @default false */
+  readonly endsAtViolation?: boolean;
   readonly onTurn?: () => void;
   /** Called with the events of an episode's own workload. */
   readonly onEvent?: SessionOptions['onEvent'];

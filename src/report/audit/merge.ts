@@ -84,7 +84,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
 function withCommands(finding: AuditFinding, out: string): AuditReport['findings'][number] {
   const run = join(out, 'runs', finding.run);
   const { isShrunk } = finding.plan;
-  const command = runAgain(shownPath(findingPlan(runDirectory(run), finding.signature)));
+  const command = runAgain(shownPath(findingPlan(runDirectory(run), finding.signature)), finding.signature);
   // `ordeal minimise` takes only a run that failed.
   if (isShrunk || finding.status !== 'violated') return { ...finding, command };
   return { ...finding, command, shrinkCommand: ordealCommand('minimise', shownPath(run)) };

@@ -12,6 +12,7 @@ import { appearancesOf, isRepetition } from './appearances.ts';
 import { effortOfRows, rowsOf } from './cell-words.ts';
 import { functionsInWords } from './functions.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
+import { rateInWords } from '../rate.ts';
 
 export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): string {
   return `Audit of ${name}: ${countOf(episodes, 'episode')} in ${showHours(seconds * 1000)}, seed ${seed}`;
@@ -44,7 +45,7 @@ function conditionsOf(finding: AuditFinding): string {
 
 /** If no replay failed, the rate counts the first run too. */
 function frequencyOf({ rate, episodes }: AuditFinding): string {
-  return rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : `found ${times(episodes)}`;
+  return rate ? rateInWords(rate) : `found ${times(episodes)}`;
 }
 
 /** Its other workloads and its other symptoms. */

@@ -73,7 +73,7 @@ export function readSmallPlan(directory: RunDirectory, signature: string): Small
   return {
     size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
     rate: failure && signaturesOf(failure).includes(signature) ? { failed: failure.failed, runs: failure.runs } : null,
-    command: runAgain(file),
+    command: runAgain(file, signature),
   };
 }
 

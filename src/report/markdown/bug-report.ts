@@ -4,6 +4,7 @@ import { planSize } from '../../journal/plan-size.ts';
 import type { ReportData } from '../data.ts';
 import { incidentInWords, showForeign, showTime } from '../format.ts';
 import { markdownBlock, markdownLine } from './escape.ts';
+import { rateInWords } from '../rate.ts';
 
 const mostLines = 20;
 
@@ -14,7 +15,7 @@ export function bugReport(
   { notes, setup }: { readonly notes: readonly string[]; readonly setup: string | null },
 ): string {
   const { host = {}, environment } = data.run ?? {};
-  const rate = plan.failure ? ` It failed in ${plan.failure.failed} of ${plan.failure.runs} runs.` : '';
+  const rate = plan.failure ? ` It ${rateInWords(plan.failure)}.` : '';
   const versions = [
     `ordeal ${host['ordeal']}, Node ${host['node']}, ${host['platform']} ${host['release']} ${host['arch']}, ${host['cores']} cores`,
     ...(environment?.engine ? [`Docker Engine ${environment.engine}`] : []),

@@ -17,6 +17,7 @@ import type { BugRow, Overview } from './schema.ts';
 import { join } from 'node:path';
 import { readOutcome } from '../../journal/directories/read-outcome.ts';
 import { runDirectory } from '../../run/run-directory.ts';
+import { rateInWords } from '../rate.ts';
 
 interface Evidence {
   /** Those of the latest job come first. */
@@ -101,7 +102,7 @@ function reasonOf(
 
 function detailsOf({ partOf, plan, run }: Sighting): readonly string[] {
   const rate = partOf?.rate ?? plan?.rate;
-  const frequency = rate ? `; it fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : '';
+  const frequency = rate ? `; it ${rateInWords(rate)}` : '';
   return [
     ...(run.about.planted ? ['the system has a planted bug'] : []),
     ...(partOf ? appearancesInWords(partOf) : []),

@@ -66,10 +66,14 @@ export interface RecordedRun extends Pick<StoredVerdict, 'facts' | 'results' | '
   readonly history: History;
 }
 
+export function readVerdict(file: string): StoredVerdict {
+  return readStored(file, verdictSchema) as StoredVerdict;
+}
+
 /** Errors: `NOT_A_RUN` for missing or damaged files, and the errors of reading a history. */
 export function readRun(directory: RunDirectory): RecordedRun {
   const plan = readStored(directory.plan, planSchema) as Plan;
-  const stored = readStored(directory.verdict, verdictSchema) as StoredVerdict;
+  const stored = readVerdict(directory.verdict);
   if ('record' in stored) readStored(directory.policy, policySchema);
   const { facts, results, diagnosis } = stored;
   const { verdict } = present(readOutcome(directory).decision);
@@ -102,7 +106,7 @@ export function runReport(run: RecordedRun, planPath: string): Report {
     results,
     diagnosis,
     verdict,
-    reproduce: runAgain(planPath),
+    reproduce: runAgain(planPath, verdict.cause),
     expectation: {
       ...(functions ? { functions } : {}),
       plannedFaults: plan.schedule.length,

@@ -2,8 +2,8 @@
  * The one owner of a store's recovery, from healing to the end of the run. The phases make their checks through it, one after the other.
  * A check is met, or missed once a symptom has outlasted its allowance, or left open.
  *
- * No budget ends a check. It stays open only if the run is aborted, or if an audit has already reported everything that is in doubt.
- * An open check proves nothing, and its run cannot pass.
+ * No budget ends a check. It stays open only if the run is aborted, if an audit has already reported everything that is in doubt,
+ * or if a replay has shown its violation. An open check proves nothing, and its run cannot pass.
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import type { Nanos } from '../../base/names.ts';
@@ -16,7 +16,11 @@ import { allowanceMs, doubtsOf, type Symptom, usualDeadlineMs } from './allowanc
 import { lateTimersMs } from './grace.ts';
 import { OverloadEvidence } from './overload.ts';
 
-type Run = Pick<RunOptions, 'plan' | 'faults' | 'system' | 'clock' | 'signal' | 'wrapUp' | 'brokenBefore' | 'onNotice'>;
+type Run = Pick<
+  RunOptions,
+  'plan' | 'faults' | 'system' | 'clock' | 'signal' | 'wrapUp' | 'brokenBefore' | 'onNotice'
+> &
+  Pick<RunOptions, 'violationProved' | 'endsAtViolation'>;
 
 /** What a round of a check found wrong. */
 export interface Trouble {
@@ -106,6 +110,8 @@ export class Recovery {
     const isReported = underway.name !== 'quorum' && doubts.every(each => run.brokenBefore?.includes(each));
     if (isReported && lastedMs >= run.plan.convergenceDeadlineMs)
       this.ended.abort(new Error(`the audit has already reported a failure of ${enumerate(doubts)}`));
+    else if (run.endsAtViolation && run.violationProved?.aborted && lastedMs >= noticeAfterMs)
+      this.ended.abort(new Error('the replay had already shown a violation'));
     else if (run.wrapUp?.aborted && lastedMs >= noticeAfterMs) this.giveNotice(underway.trouble);
   }
 

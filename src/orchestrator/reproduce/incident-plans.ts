@@ -1,0 +1,88 @@
+/**
+ * Plans that repeat the rounds around an incident. A run that failed had one chance in the right round, and a replay of it has only that
+ * one again. These spend all their time on it.
+ *
+ * How it can mislead: the suspects are a guess, and the cause may lie in earlier rounds. So these never replace the original plan
+ * unless they have shown the failure.
+ */
+import { present } from '../../base/assert.ts';
+import { repetitionStep } from '../../fault/cue.ts';
+import type { ScheduledFault } from '../../fault/fault.ts';
+import { inARow, type Timetable } from '../../fault/part-of-schedule.ts';
+import { beginsRound } from '../../fault/rounds/schedule.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { changesCluster } from '../pool/cluster-kind.ts';
+
+/** Some bugs show only in the final reads, so a longer plan would delay the answer. */
+const longestMs = 20_000;
+/** Before the first fault, so that there is something to lose. */
+const leadMs = 1_000;
+/** Between two repetitions. */
+const leastRestMs = 600;
+
+/**
+ * The round of the likeliest fault alone, and then with those of the next suspects or with its neighbour. `suspects` are the ids of faults,
+ * the likeliest first. None if the plan is too short to gain, or its faults cannot be repeated on one cluster.
+ */
+export function incidentPlans(planned: PlannedRun, suspects: readonly number[]): readonly Plan[] {
+  const { earlier: _earlier, failure: _failure, episode: _episode, ...plan } = planned.plan;
+  const { schedule } = plan;
+  const starts = roundStarts(schedule);
+  const faults = suspects.flatMap(
+    suspect => schedule.find(({ id }) => id === suspect % repetitionStep(schedule)) ?? [],
+  );
+  const rounds = [...new Set(faults.map(({ beginMs }) => starts.findLastIndex(startMs => startMs <= beginMs)))];
+  const [likeliest] = rounds;
+  if (likeliest === undefined) return [];
+
+  const spanning = (some: readonly number[]): readonly Plan[] => {
+    const fromMs = present(starts[Math.min(...some)]);
+    const part = between(plan, { fromMs, toMs: starts[Math.max(...some) + 1] ?? plan.timeLimitMs });
+    if (part.schedule.length === 0 || 2 * part.timeLimitMs > plan.timeLimitMs) return [];
+    const repeated = repeating(plan, part);
+    return changesCluster({ ...planned, plan: repeated }) ? [] : [repeated];
+  };
+  const wider = [rounds.slice(0, 3), rounds.slice(0, 2), [likeliest, likeliest === 0 ? 1 : likeliest - 1]];
+  const wide = wider.filter(({ length }) => length > 1).flatMap(spanning);
+  return [...spanning([likeliest]), ...wide.slice(0, 1)];
+}
+
+function repeating(plan: Plan, part: Timetable): Plan {
+  const { slower = 1, alongside } = plan;
+  const times = Math.max(1, Math.floor(Math.min(longestMs * slower, plan.timeLimitMs) / part.timeLimitMs));
+  return {
+    ...withoutQuorumProof(plan),
+    ...(alongside && { alongside: alongside.map(withoutQuorumProof) }),
+    ...inARow(part, { times, leadMs: Math.round(leadMs * slower) }),
+    isElastic: true,
+  };
+}
+
+/** The proof takes as long as the faults. */
+function withoutQuorumProof<P extends Pick<Plan, 'quorum'>>(plan: P): P {
+  return plan.quorum ? { ...plan, quorum: 'off' } : plan;
+}
+
+/** A schedule that is not made of rounds has one wherever no fault is active. */
+function roundStarts(schedule: readonly ScheduledFault[]): readonly number[] {
+  const isAlone = (fault: ScheduledFault): boolean =>
+    !schedule.some(({ beginMs, endMs }) => beginMs < fault.beginMs && fault.beginMs < endMs);
+  const firsts = schedule.filter(schedule.some(beginsRound) ? beginsRound : isAlone).map(({ beginMs }) => beginMs);
+  const earliestMs = Math.min(...schedule.map(({ beginMs }) => beginMs));
+  return [...new Set([earliestMs, ...firsts])].toSorted((one, other) => one - other);
+}
+
+/** The faults that lie wholly in this time, from time 0. The first waits for the cluster to recover, if later rounds do. */
+function between(plan: Plan, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): Timetable {
+  const recovery = plan.schedule.find(beginsRound)?.beginsOn;
+  const schedule = plan.schedule
+    .filter(({ beginMs, endMs }) => beginMs >= fromMs && endMs <= toMs)
+    .map((fault, at) => ({
+      ...(at === 0 && recovery && { beginsOn: recovery }),
+      ...fault,
+      beginMs: fault.beginMs - fromMs,
+      endMs: fault.endMs - fromMs,
+    }));
+  const restMs = Math.round(leastRestMs * (plan.slower ?? 1));
+  return { schedule, timeLimitMs: Math.max(toMs - fromMs, ...schedule.map(({ endMs }) => endMs + restMs)) };
+}

@@ -1,0 +1,78 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import { planSchema } from '../../src/config/plan/schema.ts';
+import { beginsRound } from '../../src/fault/rounds/schedule.ts';
+import { incidentPlans } from '../../src/orchestrator/reproduce/incident-plans.ts';
+import { reproduce } from '../../src/orchestrator/reproduce/reproduce.ts';
+
+const plannedWith = (nemesis, seed) =>
+  planRun({ system: 'toy', nemesis: [nemesis], seed: `${seed}`, timeLimit: '90s' });
+const shapeOf = ({ kind, target, parameters, beginMs, endMs }) =>
+  JSON.stringify([kind, target, parameters, endMs - beginMs]);
+const mostAtOnce = schedule =>
+  Math.max(...schedule.map(({ beginMs: at }) => schedule.filter(each => each.beginMs <= at && at < each.endMs).length));
+
+test('the plans of an incident repeat its fault, and are valid, short and no harsher than the original', async () => {
+  const nemeses = fc.constantFrom('elections', 'kill-one', 'partition-primary');
+  await fc.assert(
+    fc.asyncProperty(nemeses, fc.nat(), fc.nat(), async (nemesis, seed, at) => {
+      const planned = await plannedWith(nemesis, seed);
+      const { schedule } = planned.plan;
+      const suspect = schedule[at % schedule.length];
+      const plans = incidentPlans(planned, [suspect.id]);
+      expect(plans).toHaveLength(2);
+      for (const plan of plans) {
+        expect(planSchema.safeParse(plan).error).toBeUndefined();
+        expect(plan.schedule.map(({ id }) => id)).toEqual(plan.schedule.map((_, index) => index + 1));
+        expect(plan.schedule.map(shapeOf)).toContain(shapeOf(suspect));
+        expect(schedule.map(shapeOf)).toEqual(expect.arrayContaining(plan.schedule.map(shapeOf)));
+        expect(mostAtOnce(plan.schedule)).toBeLessThanOrEqual(mostAtOnce(schedule));
+        expect(plan.schedule.at(-1).endMs).toBeLessThan(plan.timeLimitMs);
+        expect(plan.timeLimitMs).toBeLessThan(planned.plan.timeLimitMs / 2 + 2_000);
+        expect(beginsRound(plan.schedule[0])).toBe(nemesis === 'elections');
+      }
+    }),
+    { numRuns: 40, seed: 1 },
+  );
+});
+
+test('a round of a few seconds is repeated, with a wait for recovery before each turn', async () => {
+  const planned = await plannedWith('elections', 1);
+  const [narrow] = incidentPlans(planned, [1]);
+  expect(narrow.schedule.length).toBeGreaterThan(4);
+  expect(new Set(narrow.schedule.map(shapeOf)).size).toBe(1);
+  expect(narrow.schedule.every(beginsRound)).toBe(true);
+});
+
+test('without a suspect, or with a fault that uses up its cluster, only the whole plan remains', async () => {
+  const planned = await plannedWith('kill-one', 1);
+  expect([incidentPlans(planned, []), incidentPlans(planned, [499])]).toEqual([[], []]);
+  const schedule = planned.plan.schedule.map(fault => ({ ...fault, kind: 'wipe' }));
+  expect(incidentPlans({ ...planned, plan: { ...planned.plan, schedule } }, [1])).toEqual([]);
+});
+
+/** With one job. */
+async function reproduced(outcomeOf) {
+  const tried = [];
+  let last = Promise.resolve();
+  const run = (candidate, { noNewRuns }) => {
+    const next = last.then(() => (noNewRuns.aborted ? null : outcomeOf(candidate, tried.push(candidate))));
+    last = next.then(() => Promise.resolve());
+    return next;
+  };
+  const options = { atMost: 12, noNewRuns: new AbortController().signal, run, shows: ({ hasShown }) => hasShown };
+  return { shown: await reproduce({ parts: ['narrow', 'wide'], whole: 'whole' }, options), tried };
+}
+
+test.each(['narrow', 'wide', 'whole'])('a replay ends when the %s plan shows the failure', async needed => {
+  const { shown, tried } = await reproduced(candidate => ({ end: 'complete', hasShown: candidate === needed }));
+  expect([shown, tried.indexOf(needed)]).toEqual([needed, tried.length - 1]);
+});
+
+test('a replay gives up after its runs, or at once if the store never starts', async () => {
+  expect(await reproduced(() => ({ end: 'complete' }))).toMatchObject({ shown: null, tried: { length: 12 } });
+  expect(await reproduced(() => ({ end: 'not-started' }))).toEqual({ shown: null, tried: ['narrow'] });
+  const once = await reproduced((_, count) => ({ end: count === 2 ? 'not-started' : 'complete' }));
+  expect(once.tried).toHaveLength(12);
+});
