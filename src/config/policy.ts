@@ -7,6 +7,7 @@ import { OrdealError } from '../base/errors.ts';
 import { rejectNewerFormat } from '../base/format-version.ts';
 import { parseJsonObject, withoutUndefined } from '../base/json-object.ts';
 import { wallTime } from '../base/time.ts';
+import { hasKnownExtent } from '../verdict/fixed.ts';
 import { expectsPass, type Policy } from '../verdict/policy.ts';
 import { resolveQuarantine } from '../verdict/quarantine.ts';
 import { knownBugSchema, policySchema } from '../verdict/schemas.ts';
@@ -56,9 +57,6 @@ function bugPolicy(planned: PlannedRun): Pick<Policy, 'bugs' | 'replayOf' | 'ski
   };
 }
 
-/** The extent of a bug varies widely between runs, so fewer say nothing about its limit. */
-const leastSamples = 3;
-
 /** How the run differs from the plan with which the extent was measured. */
 function comparison(
   cause: MeasuredCause,
@@ -74,7 +72,7 @@ function comparison(
   const repeats = triggersIn(plan) / triggersIn(cause.plan);
   return {
     ...(repeats > 1 && { repeats }),
-    ...((!isAlike || cause.rate.failed < leastSamples || isExploratory || plan.episode !== undefined) && {
+    ...((!isAlike || !hasKnownExtent(cause.rate) || isExploratory || plan.episode !== undefined) && {
       hasOtherLoad: true,
     }),
   };

@@ -20,6 +20,11 @@ export function isFixed(failure: Pick<KnownFailure, 'failed' | 'runs' | 'clean'>
   return failure.clean >= cleanRunsNeeded(failure);
 }
 
+/** The extent of a bug varies widely between runs, so one or two say nothing about its limit. */
+export function hasKnownExtent({ failed }: Pick<KnownFailure, 'failed'>): boolean {
+  return failed >= 3;
+}
+
 const falseAlarmChance = 0.002;
 const longestStreak = 8;
 

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan/plan-run.ts';
+import { policyOf } from '../../src/config/policy.ts';
 import { bugControl } from '../../src/orchestrator/bugs/controls.ts';
 import { kindsIn } from '../../src/orchestrator/bugs/faults.ts';
+import { bugPlanOf } from '../../src/orchestrator/bugs/file-bug.ts';
 
 test.each([
   [200, 'pass', 'pass'],
@@ -24,3 +26,14 @@ test.each([
     expect(await control({ without: ['kill'] }, { faults: [] })).toMatchObject({ got });
   },
 );
+
+test.each([
+  [1, true],
+  [2, true],
+  [3, undefined],
+])('the extent of a bug that has shown %i times is left uncompared: %s', async (failed, hasOtherLoad) => {
+  const planned = await planRun({ nemesis: ['pause'], seed: '1' });
+  const cause = { trigger: [], symptoms: ['stale-read'], rate: { failed, runs: 10 }, plan: bugPlanOf(planned.plan) };
+  const known = { folder: 'bugs', bugs: [{ name: 'a', title: 'A', status: 'open', causes: [cause] }] };
+  expect(policyOf({ ...planned, known }).bugs[0].causes[0].hasOtherLoad).toBe(hasOtherLoad);
+});

@@ -23,6 +23,7 @@ import { showHours } from '../../report/many-runs/show.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
 import { isVague } from '../../verdict/bugs/matches.ts';
+import { hasKnownExtent } from '../../verdict/fixed.ts';
 import { defaultPolicy } from '../../verdict/policy.ts';
 import { decideRun } from '../../verdict/run.ts';
 import { onInterrupt } from '../interrupt.ts';
@@ -255,6 +256,9 @@ function filedText({ bug, change }: Filed, { cause, rate, isConfirmed }: Measure
     ...(cause.trigger.length === 0 && cause.fingerprint?.exit
       ? ['  It needs no fault, so runs will restart the node and go on.']
       : []),
+    ...(hasKnownExtent(rate) || cause.fingerprint
+      ? []
+      : ['  It has shown too few times to know its usual size, so only a massive loss will count as worse.']),
     ...(isConfirmed
       ? []
       : ['  The trigger is not confirmed, so the bug may show again as new. More --runs or --budget may help.']),
