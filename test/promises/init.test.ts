@@ -47,3 +47,22 @@ test('a folder that was prepared for Antithesis needs no configuration, and gets
   expect(existsSync(join(workplace.out, 'ordeal.yaml'))).toBe(false);
   expect((await workplace.ordeal('init', '--force')).stdout).toContain('wrote: ordeal.yaml');
 });
+
+test.concurrent.each([
+  ['may lose its data in a restart', 'kill', 'False', 0],
+  ['must not lose writes in a partition', 'partition-random-halves', 'True', 1],
+])('with --storage memory, a store %s', async (_, fault, isBroken, code) => {
+  using workplace = new Workplace();
+  // The broken one acknowledges a write before it has reached the first node.
+  const early = `        if ${isBroken} and body["type"] == "write":
+            send(source, {"type": "write_ok", "in_reply_to": body["msg_id"]})
+            del waiting[next_id]
+`;
+  writeFileSync(join(workplace.out, 'node.py'), readFileSync(example, 'utf8') + early);
+  expect((await workplace.ordeal('init', '--storage', 'memory')).exit).toBe(0);
+  const flags = ['--workload', 'write-once', '--nodes', '3', '--fault', fault, '--time-limit', '4s', '--seed', '5'];
+  const { exit, stdout, stderr } = await workplace.ordeal('run', 'ordeal.yaml', ...flags);
+  expect(exit, stdout + stderr).toBe(code);
+  const { diagnosis } = workplace.json('verdict.json') as { diagnosis: { findings: { violation: string }[] } };
+  expect(diagnosis.findings.map(({ violation }) => violation)).toContain('lost-write');
+});

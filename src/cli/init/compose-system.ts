@@ -110,6 +110,7 @@ export function composeSystem(project: FoundProject): FoundSystem {
         .flat()
         .join('\nto do: ') || undefined,
     facts: [...(client.facts ?? []), ...(project.supporters ?? []).map(supporterFact)],
+    lacksDataFolder: candidates.every(({ name, data }) => !nodes.includes(name) || data.length === 0),
     isTemplate: client.isTemplate,
     program: client.program,
     ...(client.workloads && { workloads: client.workloads }),

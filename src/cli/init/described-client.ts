@@ -57,12 +57,12 @@ export function describedClient({
     todo:
       speaks === 'grpc'
         ? `port ${port} seems to speak gRPC: replace the requests with calls from your .proto file`
-        : 'adapt the port and requests to your store; if it does not speak HTTP, run npx ordeal init --force --client python',
+        : 'adapt the port and requests to your store',
   };
 }
 
-/** Such a store says itself that a read need not show the write yet. */
-const deferredClaims = 'claims: {except: [{guarantees: consistency, reason: writes return 202 Accepted}]}\n';
+/** Such a store says itself that a read need not show the write yet. The list comes last, so that `claimLines` can add to it. */
+const deferredClaims = 'claims:\n  except:\n    - {guarantees: consistency, reason: writes return 202 Accepted}\n';
 
 export function learnedClient({ functions, isDeferred, overwrite }: Learned, port: number | undefined): FoundSystem {
   const lines = Object.entries(functions).flatMap(([name, rules]) => [

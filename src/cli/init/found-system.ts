@@ -23,6 +23,7 @@ export interface FoundSystem {
   readonly isTemplate?: boolean | undefined;
   /** Set if the client is a program, whose template must be written too. */
   readonly program?: ClientProgram | undefined;
+  readonly lacksDataFolder?: boolean;
   /** Whether its nodes probably keep their data only in memory. */
   readonly isVolatile?: boolean;
 }

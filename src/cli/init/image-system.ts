@@ -32,6 +32,8 @@ export function imageSystem(folder: string, language?: LanguageName): FoundSyste
   # command: [--name, '{node}', --peers, '{nodes:http://{peer}:2380}']
   ${volume ? `data: ${inYaml(volume)}${guess('from VOLUME')}` : '# data: /data  # the data directory of a node'}
 ${portsLine}${client.system}`,
+    lacksDataFolder: !volume,
+    isTemplate: client.isTemplate,
     program: client.program,
     todo: client.todo,
   };

@@ -11,7 +11,9 @@ import { hide } from '../../base/secrets/secrets.ts';
 import { shellWord } from '../../base/text.ts';
 import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
+import type { PlannedRun } from '../../run/plan.ts';
 import { type LanguageName, languageNames } from './client-program/languages.ts';
+import { programAdvice } from './client-program/program-advice.ts';
 import { writeProgram } from './client-program/write-program.ts';
 import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
@@ -35,6 +37,7 @@ import { resume } from './resume.ts';
 import { neverStarted, plannedFrom, type Proof } from './self-test.ts';
 import { describeStatefulSet, type StatefulSetFlags } from './stateful-set.ts';
 import { rejectUncompiled, stdioProgram } from './stdio-program.ts';
+import { askForStorage, claimLines, type Storage, storageAdvice, storages } from './storage.ts';
 import { mayObserve, type Trial, tryProgram, tryProject } from './trial-run.ts';
 
 interface Flags extends StatefulSetFlags {
@@ -44,6 +47,7 @@ interface Flags extends StatefulSetFlags {
   readonly curl?: readonly string[];
   readonly client?: LanguageName;
   readonly consistency?: PromisedLevel;
+  readonly storage?: Storage | undefined;
 }
 
 export const subcommand = new Command('init')
@@ -75,6 +79,12 @@ export const subcommand = new Command('init')
       '--consistency <level>',
       'what the store promises about reads (default: eventual if one is stale; otherwise ask in a terminal, or mark the workload as a guess)',
     ).choices(promisedLevels),
+  )
+  .addOption(
+    new Option(
+      '--storage <kind>',
+      'where the store keeps its data; memory writes claims that excuse its loss in a restart (default: ask in a terminal if no data folder is found)',
+    ).choices(storages),
   )
   .option('--statefulset <namespace/name>', 'describe this running StatefulSet instead of the folder')
   .option('--context <name>', 'with --statefulset: the context of the kubeconfig')
@@ -112,13 +122,16 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   const proof = trial?.proof ?? null;
   const system = trial?.found ?? guessed;
   const gate = trial?.gate ?? (await guessGate(promising(system, flags.consistency), proof?.workload));
-  const { text, found, todo } = initialFile('.', system, { proof, gate, promised: flags.consistency });
+  const storage = flags.storage ?? (system.lacksDataFolder ? await askForStorage() : undefined);
+  const { text, found, todo } = initialFile('.', system, { proof, gate, promised: flags.consistency, storage });
   const program = system.program ? writeProgram('.', system.program) : [];
   write(text, force);
+  const planned = await plannedFrom(text);
+  const answers = answerFlags({ ...flags, storage });
   const again = [
     'npx ordeal init --observe --force',
     ...(flags.client ? ['--client', flags.client] : []),
-    ...(flags.consistency ? ['--consistency', flags.consistency] : []),
+    ...answers,
     ...files.map(name => shellWord(name)),
   ].join(' ');
   const canTry = !trial && (project || guessed.workloads);
@@ -130,21 +143,33 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
     ...levelAdvice(text, proof, flags),
     ...[todo, ...(gate.todo ?? [])].map(each => each && `to do: ${each}`),
+    system.lacksDataFolder && !storage && `to do: ${storageAdvice}`,
+    ((system.isTemplate && !system.program) || mayBeWrongProtocol(planned, proof)) &&
+      programAdvice(text, { wasTried: trial !== null, answers }),
     project &&
       proof &&
       !proof.works &&
       !neverStarted(proof) &&
       !flags.curl &&
-      `to do: if this is the wrong client and the store has an HTTP API, run npx ordeal init --force ${curlHint}`,
+      `to do: if this is the wrong client and the store has an HTTP API, run npx ordeal init --force ${[...files.map(name => shellWord(name)), curlHint].join(' ')}`,
     proof && !proof.works && resumeAdvice,
     ...program,
     `next:  npx ordeal run ${file} --profile gate`,
     `night: ${audit}`,
-    ...(guessed === toy ? [] : missingFaults(await plannedFrom(text))),
+    ...(guessed === toy ? [] : missingFaults(planned)),
   ];
   process.stdout.write(hide(`${lines.filter(Boolean).join('\n')}\n`));
   if (guessed === toy) process.stderr.write(`warning: ${file} tests ordeal's toy store, and none of your code\n`);
   if (proof?.failure) throw proof.failure;
+}
+
+function answerFlags({ consistency, storage }: Flags): readonly string[] {
+  return [...(consistency ? ['--consistency', consistency] : []), ...(storage ? ['--storage', storage] : [])];
+}
+
+/** A built-in client also tells whether a node is ready, so nodes that never were may speak something else too. */
+function mayBeWrongProtocol({ plan: { system } }: PlannedRun, proof: Proof | null): boolean {
+  return proof?.works === false && 'described' in system && system.described.client.type === 'built-in';
 }
 
 const resumeAdvice = `to do: correct ${file}, then run npx ordeal init --resume`;
@@ -167,16 +192,18 @@ async function initFromFile(files: readonly string[], flags: Flags): Promise<voi
       ? [`to do: omit from data-kinds what did not come back: ${gate.mangled.join(', ')}`]
       : []),
     ...levelAdvice(text, proof, flags),
+    mayBeWrongProtocol(await plannedFrom(text), proof) &&
+      programAdvice(text, { wasTried: true, answers: answerFlags(flags) }),
     proof.works ? `next:  npx ordeal run ${file} --profile gate\nnight: ${audit}` : resumeAdvice,
   ];
-  process.stdout.write(hide(`${lines.join('\n')}\n`));
+  process.stdout.write(hide(`${lines.filter(Boolean).join('\n')}\n`));
   if (proof.failure) throw proof.failure;
 }
 
 async function initStatefulSet(files: readonly string[], flags: Flags): Promise<void> {
-  if (files.length > 0 || flags.curl || flags.observe || flags.consistency)
+  if (files.length > 0 || flags.curl || flags.observe || flags.consistency || flags.storage)
     throw conflict(
-      '--statefulset cannot be combined with compose files, --curl, --observe or --consistency',
+      '--statefulset cannot be combined with compose files, --curl, --observe, --consistency or --storage',
       'omit one of them',
     );
   const { found, text, todo } = await describeStatefulSet(flags);
@@ -243,11 +270,16 @@ function promising(found: FoundSystem, level: PromisedLevel | undefined): FoundS
   return allowsStale(level) ? { ...found, system: found.system + eventualLine(level) } : found;
 }
 
+interface Answers {
+  readonly promised?: PromisedLevel | undefined;
+  readonly storage?: Storage | undefined;
+}
+
 /** A configuration that can be planned. What the system usually runs stands in it, to be changed. */
 export function initialFile(
   folder: string,
   found: FoundSystem = systemIn(folder, findProject(folder)),
-  { proof, gate, promised }: Partial<Trial> & { readonly promised?: PromisedLevel | undefined } = {},
+  { proof, gate, promised, storage }: Partial<Trial> & Answers = {},
 ): FoundSystem & { readonly text: string } {
   const chosen = proof?.workload ?? found.workloads?.[0];
   const { request } = parseRunFile(promising(found, promised).system, join(folder, file), { environment: process.env });
@@ -262,15 +294,16 @@ export function initialFile(
     ...(chosen ? { workload: chosen } : {}),
   });
   const [faults, summary] = gateFaults(
-    found,
+    storage ? storage === 'memory' : found.isVolatile === true,
     Math.max(nodes.length, groups.flatMap(group => group.nodes).length),
     nodes.length > 1 && proof?.hasLeader === true,
   );
   const alongside = gate?.alongside.length ? `, alongside: ${inYaml(gate.alongside)}` : '';
   const guessed = proof?.works || found === toy ? proof?.guessed : 'workload';
+  const claims = claimLines({ storage, lacksDataFolder: found.lacksDataFolder, hasClaims: Boolean(request.claims) });
   const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
 # Every night:     ${audit}
-${found.system}
+${found.system}${claims}
 ${isEventual ? eventualLine(promised) : ''}${workloadLines(workload, guessed)}
 # fault: ${inYaml(nemesis)}  # the default of a run; setting it also limits an audit (npx ordeal list faults)
 ${dataKindsLine(request, gate?.mangled)}
@@ -283,13 +316,13 @@ profiles:  # named overrides; any key is allowed here
 }
 
 function gateFaults(
-  { isVolatile }: FoundSystem,
+  isVolatile: boolean,
   nodes: number,
   hasLeader: boolean,
 ): readonly [nemesis: string, summary: string] {
   if (isVolatile)
     return [
-      '[partition-random-halves, pause-one]',
+      nodes > 1 ? '[partition-random-halves, pause-one]' : 'pause-one',
       'if the nodes persist their data, use fault: elections, which adds kills',
     ];
   if (hasLeader) return ['elections', 'partitions, and pauses and kills of the leader'];

@@ -1,6 +1,6 @@
 /** What the store promises about reads. A stale read shows that it is not linearizable, but fresh reads show nothing. */
-import { createInterface } from 'node:readline/promises';
 import type { Guessed } from '../../config/guessed-workload.ts';
+import { askYesOrNo } from './ask.ts';
 
 export const promisedLevels = ['linearizable', 'eventual', 'last-write-wins'] as const;
 export type PromisedLevel = (typeof promisedLevels)[number];
@@ -26,15 +26,12 @@ export function workloadLines(workload: string, guessed: Guessed | undefined): s
   return `workload: ${workload}  # what the clients do (npx ordeal list workloads)${mark}`;
 }
 
-/** Returns undefined if the user does not know. */
+/** Returns undefined if the user does not know, or cannot be asked. */
 export async function askForPromise(signal: AbortSignal): Promise<PromisedLevel | undefined> {
-  const lines = createInterface({ input: process.stdin, terminal: false, signal });
-  process.stderr.write(
-    'Does the store promise that every read returns the latest write, on any node and during faults? [y/n, or Enter if unsure] ',
+  const isPromised = await askYesOrNo(
+    'Does the store promise that every read returns the latest write, on any node and during faults? [y/n, or Enter if unsure]',
+    signal,
   );
-  const { value = '' } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  signal.throwIfAborted();
-  if (/^\s*y(es)?\s*$/i.test(value)) return 'linearizable';
-  return /^\s*no?\s*$/i.test(value) ? 'eventual' : undefined;
+  if (isPromised === undefined) return undefined;
+  return isPromised ? 'linearizable' : 'eventual';
 }

@@ -31,6 +31,7 @@ export function stdioProgram(folder: string): FoundSystem | null {
   return {
     found: `${first.name} speaks the Maelstrom protocol${also}`,
     system: `bin: ${inYaml(first.command)}  # one process per node; paths are relative to the working directory\n`,
+    lacksDataFolder: true,
     isVolatile: true,
     workloads: workloadsIn(
       first.content,

@@ -12,6 +12,7 @@ import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { answerTo } from '../../survey/facts.ts';
 import { conflicts } from '../../workloads/catalogue.ts';
 import { onInterrupt } from '../interrupt.ts';
+import { askYesOrNo, isInteractive } from './ask.ts';
 import { composeSystem, type FoundProject, withoutSupporters } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
 import type { Example } from './curl/request.ts';
@@ -28,18 +29,8 @@ import { factLines, type Surveyed, surveySystem } from './survey-system.ts';
 export async function mayObserve({ files }: FoundProject): Promise<boolean> {
   if (!isInteractive()) return false;
   if (!(await connectEngine(systemClock()).catch(() => null))) return false;
-  // In the terminal's line mode, Ctrl-C ends the process as usual.
-  const lines = createInterface({ input: process.stdin, terminal: false });
-  process.stderr.write(
-    `Start ${files.join(', ')} in temporary containers to find its nodes, ports and protocol? [y/N] `,
-  );
-  const { value = '' } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  return /^\s*y(es)?\s*$/i.test(value);
-}
-
-function isInteractive(): boolean {
-  return process.stdin.isTTY && process.stderr.isTTY && !process.env['CI'];
+  const question = `Start ${files.join(', ')} in temporary containers to find its nodes, ports and protocol? [y/N]`;
+  return (await askYesOrNo(question)) ?? false;
 }
 
 /** Empty if the user has none. A mistake is shown, and the question repeated. */
@@ -131,7 +122,7 @@ async function prove(found: FoundSystem, surveyed: Surveyed, options: ObserveOpt
 }
 
 async function withPromise(found: FoundSystem, strict: ProvenGate, options: ObserveOptions): Promise<ProvenGate> {
-  const promised = isInteractive() ? await askForPromise(options.signal) : undefined;
+  const promised = await askForPromise(options.signal);
   if (allowsStale(promised)) return await proveGate(found, conflicts.name, options);
   return { ...strict, proof: { ...strict.proof, ...(!promised && { guessed: 'consistency' }) } };
 }
@@ -145,7 +136,8 @@ async function withoutData(project: FoundProject, failed: Proof, options: Observ
   if (!trial.proof.works) return null;
   const { found } = trial;
   const why = `data is not set, because the nodes do not start on an empty disk of 256 MiB: ${failed.failure?.message}`;
-  return { ...trial, found: { ...found, todo: [found.todo ?? [], why].flat().join('\nto do: ') } };
+  const todo = [found.todo ?? [], why].flat().join('\nto do: ');
+  return { ...trial, found: { ...found, todo, lacksDataFolder: false } };
 }
 
 /** The logs are kept if anything fails. */

@@ -3,7 +3,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
@@ -79,3 +79,30 @@ test.each(Object.keys(cases))('%s', { timeout: 300_000 }, async title => {
   writeProject(workplace);
   await cases[title as keyof typeof cases](workplace);
 });
+
+/** It greets like Redis, and knows none of its commands for data. */
+const ownCommands = `
+import socketserver
+class Handler(socketserver.StreamRequestHandler):
+    def handle(self):
+        for line in self.rfile:
+            words = line.split()
+            if line.startswith(b"*"):
+                words = [self.rfile.read(int(self.rfile.readline()[1:]) + 2).strip() for _ in range(int(line[1:]))]
+            self.wfile.write(b"+PONG\\r\\n" if words[:1] == [b"PING"] else b"-ERR unknown command\\r\\n")
+socketserver.ThreadingTCPServer(("", 3320), Handler).serve_forever()
+`;
+
+test('after a wrong guess of the protocol, the printed command leads to a client program', async () => {
+  using workplace = new Workplace();
+  const a = { build: packageFile('examples/compose-store'), command: ['python3', '-c', ownCommands], expose: [3320] };
+  writeFileSync(join(workplace.out, 'cluster.yml'), stringify({ name: 'observed', services: { a } }));
+  const written = () => parse(readFileSync(join(workplace.out, 'ordeal.yaml'), 'utf8')).system;
+  vi.stubEnv('TMPDIR', workplace.out);
+  const failed = await workplace.ordeal('init', '--observe', 'cluster.yml').finally(() => vi.unstubAllEnvs());
+  expect([failed.exit, written().client.system], failed.stdout + failed.stderr).toEqual([64, 'redis']);
+  const [, words = ''] = /npx ordeal (init .*--client .*)/.exec(failed.stdout) ?? [];
+  const { exit, stderr } = await workplace.ordeal(...words.split(' '));
+  expect(exit, stderr).toBe(0);
+  expect(written()).toMatchObject({ ports: [3320], client: { command: ['python3', 'ordeal-client.py'] } });
+}, 300_000);
