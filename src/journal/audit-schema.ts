@@ -10,7 +10,7 @@ import { claimsSchema, stakesSchema, workSchema } from '../verdict/schemas.ts';
 import { incidentSchema, leadsSchema } from './leads-schema.ts';
 import { settledSchema } from './obligations/obligation.ts';
 import { surveySchema } from './survey-schema.ts';
-import { droppedSchema, variantsSchema } from './variants.ts';
+import { droppedSchema, variantsSchema } from './variants-schema.ts';
 
 const text = z.string();
 const count = z.int().nonnegative();

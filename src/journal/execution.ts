@@ -8,7 +8,7 @@ import { endings } from '../verdict/record.ts';
 import { phasesSchema, stakesSchema, workSchema } from '../verdict/schemas.ts';
 import { resultSchema } from './result.ts';
 import type { Guess } from './survey-schema.ts';
-import { variantsSchema } from './variants.ts';
+import { variantsSchema } from './variants-schema.ts';
 import { markStates } from '../diagnosis/known-bug.ts';
 
 const text = z.string();

@@ -8,7 +8,7 @@ import { traceShape } from './leads-schema.ts';
 import { obligationSchema } from './obligations/obligation.ts';
 import { shardRecordSchema } from './obligations/shard-record.ts';
 import { guessSchema, surveySchema } from './survey-schema.ts';
-import { droppedSchema } from './variants.ts';
+import { droppedSchema } from './variants-schema.ts';
 import { bugStatuses } from '../diagnosis/known-bug.ts';
 import { buildSchema } from './build-schema.ts';
 import { fingerprintSchema } from '../base/fingerprint-schema.ts';

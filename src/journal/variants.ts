@@ -1,14 +1,11 @@
 /**
  * A variant is one way in which an audit's cluster differs from the description. `audit/variants` has the rule that drops one.
  */
-import { z } from 'zod';
 import { canonicalJson } from '../base/canonical-json.ts';
 import { countOf, enumerate } from '../base/text.ts';
 
-const text = z.string();
-
 /** The changes that faults need. */
-const changeWords = {
+export const changeWords = {
   'snapshot-settings': 'settings that force snapshot transfers',
   spares: 'spare nodes',
   relay: 'a relay for clients',
@@ -21,20 +18,16 @@ const changeWords = {
 } as const;
 export type Change = keyof typeof changeWords;
 
-const variantSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('tuning'), name: text, value: text }),
-  z.object({ kind: z.literal('nodes'), count: z.int().positive() }),
-  z.object({ kind: z.enum(Object.keys(changeWords) as Change[]) }),
-]);
-export type Variant = z.infer<typeof variantSchema>;
-export const variantsSchema = z.array(variantSchema).readonly();
+export type Variant =
+  | { readonly kind: 'tuning'; readonly name: string; readonly value: string }
+  | { readonly kind: 'nodes'; readonly count: number }
+  | { readonly kind: Change };
 
-export const droppedSchema = z.object({
-  variants: variantsSchema.describe('several if the store works with each of them alone'),
-  reason: text.describe('what happened without faults'),
-  kinds: z.array(text).describe('the faults that cannot be injected without them'),
-});
-export type Dropped = z.infer<typeof droppedSchema>;
+export interface Dropped {
+  readonly variants: readonly Variant[];
+  readonly reason: string;
+  kinds: string[];
+}
 
 export function hasVariants(all: readonly Variant[], wanted: readonly Variant[]): boolean {
   return wanted.every(one => all.some(other => canonicalJson(other) === canonicalJson(one)));
