@@ -99,7 +99,8 @@ function checkProbe(probe: LivenessRecord): CheckResult {
     each => each?.summary ?? [],
   );
   const sample = probe.keys ? [`writes were slow, so only ${probe.keys.accepted} keys were tried for dead shards`] : [];
-  const parts = accepted && problems.length === 0 ? [describeSuccess(probe, accepted), ...sample, ...proofs] : problems;
+  const failures = quorum?.status === 'unclear' ? [...problems, quorum.summary] : problems;
+  const parts = accepted && problems.length === 0 ? [describeSuccess(probe, accepted), ...sample, ...proofs] : failures;
   const summary = parts.join('; ');
   const stats = {
     status,

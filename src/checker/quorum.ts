@@ -26,16 +26,17 @@ const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
 export function checkQuorum({ basis, turns, skipped, unread, unrecovered }: QuorumRecord): QuorumResult {
   if (unrecovered) {
     const nodes = enumerate(unrecovered.map(({ node }) => node));
-    const summary = `${nodes} did not work again after pausing ${minoritiesIn(turns)}`;
+    const losses = turns.filter(({ result }) => result === 'lost').map(describe);
+    const summary = [...losses, `${nodes} did not work again after pausing ${minoritiesIn(turns)}`].join('; ');
     return { status: 'broken', summary, evidence: { attempts: unrecovered } };
   }
   if (turns.length === 0)
     return { status: 'untested', summary: `quorums were not tested: ${skipped ?? 'no turn ran'}` };
   const failed = turns.filter(({ result }) => result !== 'ok');
   const useless = uselessNodes(turns);
-  const evidence = failed.find(
-    ({ result, needed }) => basis === 'required' || result === 'lost' || needed.some(node => useless.includes(node)),
-  );
+  const evidence =
+    failed.find(({ result }) => result === 'lost') ??
+    failed.find(({ needed }) => basis === 'required' || needed.some(node => useless.includes(node)));
   if (evidence) {
     // `required` stops at the first failure, which does not single out a node.
     const culprit =
@@ -76,6 +77,8 @@ function minoritiesIn(turns: readonly QuorumTurn[]): string {
   return enumerate(turns.map(({ paused }) => paused.join('+')));
 }
 
-function describe({ paused, result }: QuorumTurn): string {
-  return `with ${enumerate(paused)} paused, ${inWords[result]}`;
+/** Data that vanished is shown with its key, whether or not that fails the run. */
+function describe({ paused, result, attempts }: QuorumTurn): string {
+  const read = result === 'lost' && attempts.find(attempt => attempt.result === 'stale');
+  return `with ${enumerate(paused)} paused, ${inWords[result]}${read ? `: on ${read.node}, ${read.exchange}` : ''}`;
 }

@@ -19,7 +19,8 @@ import { isAmidCrash, lossInOrder } from './loss-in-order.ts';
 import { doubtsAbout } from './missed-writes.ts';
 import { rejectedReads } from './rejected-reads.ts';
 import { endsStale } from './stale-or-lost.ts';
-import { stepsOf, stepsOn } from './steps.ts';
+import { replacing, stepsOf, stepsOn } from './steps.ts';
+import { stuckInWords, stuckOnKeysOf } from './stuck-replica.ts';
 import { rivalLeaders } from './words.ts';
 
 /** `checked`: what the checker saw, which under a quarantine lacks some responses of `history`. */
@@ -30,7 +31,12 @@ export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal
     // By which we asked, at the end, what tests had noticed at some time before.
     .filter(({ f }) => f !== assertionsFunction)
     .toSorted((one, other) => one.id - other.id);
-  const [first, last] = [operations[0], operations.at(-1)];
+  const last = operations.at(-1);
+  // A stale read of a register also cites the write of its old value, after which all was still well.
+  const replacement = operations.findLast(
+    ({ f, return: end }) => (replacing.has(f) || f === 'delete') && end < (last?.call ?? 0),
+  );
+  const first = (violation === 'stale-read' && replacement) || operations[0];
   const causes = first && last ? causesOf(history, { promised: first, broken: last }) : { faults: [], during: null };
   const parts = partsOf(anomaly, operations);
   // Without real time, no read is later than another, so a loss cannot be told from a delay.
@@ -48,6 +54,7 @@ export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal
   const title = anomaly.title === violationTitle(violation) ? undefined : anomaly.title;
   const subject = anomaly.subject ?? title;
   const reason = isUnresolved ? 'unresolved' : isUnnamed && stale !== null ? 'overwritten' : missed?.doubt;
+  const stuck = isStale && subject === undefined ? stuckOnKeysOf(history, operations) : undefined;
   const rejected = anomaly.kind === 'never-answered' && last ? rejectedReads(history, last) : null;
   const isLoss = violation === 'lost-write' && first !== undefined && last !== undefined;
   const inOrder = isLoss && causes.survival ? lossInOrder(causes, { promised: first, broken: last }) : [];
@@ -59,6 +66,7 @@ export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal
     violation,
     subject,
     isAmidCrash: isLoss && isAmidCrash(causes, first),
+    isStuck: stuck !== undefined,
     unnamedKind: violation === 'wrong-answer' && subject === undefined ? anomaly.kind : undefined,
     shownAs: (rejected ?? doubt)?.title,
     ...(title === undefined ? {} : { title }),
@@ -67,8 +75,9 @@ export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal
     key,
     sentences: [
       ...(rejected ? [rejected.sentence] : explanation.split('\n')),
-      ...(isFaultTold ? [] : faultSentence(causes, operations)),
+      ...(isFaultTold ? [] : faultSentence(causes, { first, last })),
       ...inOrder,
+      ...(stuck ? [stuckInWords(stuck)] : []),
       ...(last ? rivalLeaders(history, causes, last) : []),
       ...(doubt?.sentences ?? []),
     ],
@@ -113,9 +122,8 @@ function mayBeKept(history: History, { kind }: Anomaly): Doubt | null {
 
 function faultSentence(
   { faults: [likeliest, ...others], during }: Causes,
-  operations: readonly Operation[],
+  { first, last }: Readonly<Record<'first' | 'last', Operation | undefined>>,
 ): readonly string[] {
-  const [first, last] = [operations[0], operations.at(-1)];
   if (!likeliest || !first || !last) return [];
   const name = nameFault(likeliest.fault);
   if (during !== null) return [`#${(during === 'promised' ? first : last).id} ran during ${name}.`];

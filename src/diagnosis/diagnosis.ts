@@ -11,8 +11,9 @@ import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import { shareName } from '../checker/anomalies/anomalies.ts';
-import { staleOrLost, type Violation, violations } from '../checker/violations.ts';
+import { guaranteeOf, staleOrLost, type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
+import { withAllDown } from './all-down.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
 import type { Case, Finding, FoundCase, Refusal } from './finding.ts';
@@ -24,6 +25,7 @@ import { reachOf } from './reach.ts';
 import { valueCases } from './registers/registers.ts';
 import { signatureOf } from './signature.ts';
 import { provenBy, resolveDoubts } from './stale-or-lost.ts';
+import { stuckTitle } from './stuck-replica.ts';
 import { hiddenDifference } from './words.ts';
 
 export interface Diagnosis {
@@ -82,15 +84,16 @@ export function findingsOf(
     const doubtfulFirst = [...own.filter(({ doubt }) => doubt), ...own.filter(({ doubt }) => !doubt)];
     const bySignature = groupBy(violation === 'stale-read' ? doubtfulFirst : own, each => signatureOf(history, each));
     return Array.from(bySignature, ([signature, cases]): Finding => {
-      const { title: special, shownAs, subject, doubt } = present(firstOfEachKey(history, cases)[0]);
+      const { title: special, shownAs, subject, doubt, isStuck } = present(firstOfEachKey(history, cases)[0]);
       const reach = violation === 'lost-write' ? reachOf(history, cases) : [];
       const affects = subject === undefined && outageSize(history, violation, found);
       const isWhole = violation === 'no-answer' && affects === 'cluster' && history.header.nodes.length > 1;
       const title = special ?? (isWhole ? 'The whole cluster stopped responding' : usual);
+      const staleTitle = isStuck ? stuckTitle : doubt ? staleOrLost.title : title;
       return {
         violation,
         signature,
-        title: violation === 'stale-read' ? (doubt ? staleOrLost.title : title) : (shownAs ?? title),
+        title: violation === 'stale-read' ? staleTitle : (shownAs ?? title),
         ...casesOf(history, cases, subject === undefined ? counted(refusals, violation) : 0),
         ...(symptomKeys > 0 && subject === undefined && { symptomKeys }),
         ...(reach.length > 0 && { reach }),
@@ -146,13 +149,13 @@ function counted(results: readonly Refusal[], violation: Violation): number | nu
   return Math.max(0, ...counts);
 }
 
-/** Cases that leave no doubt come first, because the first case gives the finding its title. Then come convincing ones. */
+/** The first case gives the finding its title. So a stuck replica comes first, then cases that leave no doubt, then convincing ones. */
 function firstOfEachKey(history: History, cases: readonly CheckedCase[]): readonly CheckedCase[] {
   const least = convincingAge(cases.reduce((most, { age = 0 }) => Math.max(most, age), 0));
   const byDoubt = groupBy(
     cases,
-    ({ isLate, shownAs, isAmidCrash = false, age = least }) =>
-      (isLate ? 0 : 4) + (shownAs === undefined ? 0 : 2) + Number(isAmidCrash || age < least),
+    ({ isStuck, isLate, shownAs, isAmidCrash = false, age = least }) =>
+      (isStuck ? 0 : 8) + (isLate ? 0 : 4) + (shownAs === undefined ? 0 : 2) + Number(isAmidCrash || age < least),
   );
   const inOrder = [...byDoubt]
     .toSorted(([one], [other]) => one - other)
@@ -164,7 +167,8 @@ function firstOfEachKey(history: History, cases: readonly CheckedCase[]): readon
 function asCase(history: History, found: FoundCase): Case {
   const { key, expected, actual, operations, faults } = found;
   const sentences = [...found.sentences, ...hiddenDifference(operations.map(({ id }) => history.operations.get(id)))];
-  return withIncident(history, { key, sentences, expected, actual, operations, faults });
+  const told = withIncident(history, { key, sentences, expected, actual, operations, faults });
+  return found.doubt || guaranteeOf(found.violation) === 'durability' ? withAllDown(history, told) : told;
 }
 
 /** Ids of all operations that a reader of the diagnosis may want to see. */

@@ -78,6 +78,8 @@ export interface Case {
   readonly operations: readonly CitedOperation[];
   /** Ids of the faults that can have made it possible, the likeliest first. */
   readonly faults: readonly number[];
+  /** Ids of the faults by which all nodes were down at once while a write went missing, if they were. */
+  readonly allDown?: readonly number[];
   /** Omitted if it cites no operation, or the history has no times. */
   readonly incident?: Incident;
 }
@@ -120,6 +122,8 @@ export interface FoundCase extends Case {
    * end. `unresolved`: something is, or an update relied on the old value.
    */
   readonly doubt?: 'overwritten' | 'unresolved' | undefined;
+  /** For a stale read: whether a replica is still out of date when the history ends. */
+  readonly isStuck?: boolean;
   /** For a stale read: how long its value had been out of date. */
   readonly age?: Nanos | undefined;
   /** See `Finding`. @default 1 */

@@ -229,12 +229,12 @@ function neverTaken(steps: readonly KeyStep[], finals: readonly KeyStep[] | null
   return { write, all: gone, reads, proof };
 }
 
-function onlyGrows(steps: readonly KeyStep[]): boolean {
+export function onlyGrows(steps: readonly KeyStep[]): boolean {
   return steps.every(step => (isWrite(step) ? adding.has(step.f) : step.f !== 'remove'));
 }
 
 /** Without those of transactions that write the key too, and so see what is not committed. */
-function plainReads(steps: readonly KeyStep[]): readonly KeyStep[] {
+export function plainReads(steps: readonly KeyStep[]): readonly KeyStep[] {
   const writers = new Set(steps.filter(isWrite).map(({ operation }) => operation.id));
   return steps.filter(step => isAnswer(step) && !writers.has(step.operation.id));
 }
@@ -248,7 +248,7 @@ export function lastReads(steps: readonly KeyStep[]): readonly KeyStep[] {
 }
 
 /** The writes that were acknowledged before all of these reads began, and that none of them has. */
-function lackedBy(reads: readonly KeyStep[], steps: readonly KeyStep[]): readonly KeyStep[] {
+export function lackedBy(reads: readonly KeyStep[], steps: readonly KeyStep[]): readonly KeyStep[] {
   const holders = reads.map(holder);
   const asking = Math.min(...reads.map(({ operation }) => operation.call));
   return steps.filter(step => isAcknowledged(step, asking) && !holders.some(holds => holds(step)));

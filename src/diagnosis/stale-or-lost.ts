@@ -55,10 +55,13 @@ export function endsStale(history: History, steps: readonly KeyStep[]): boolean 
   if (begin === undefined) return false;
   const finals = lastReads(steps).filter(({ operation }) => operation.call > begin);
   const writes = steps.filter(isWrite);
-  if (finals.length === 0 || !writes.every(({ f }) => replacing.has(f))) return false;
-  return finals.every(read => {
-    const sources = writes.filter(({ value }) => sameValue(value, read.value));
-    const writtenBy = sources.reduce((last, { operation }) => Math.max(last, operation.return), -1);
-    return writes.some(({ operation }) => operation.call > writtenBy && operation.return < read.operation.call);
-  });
+  return finals.length > 0 && finals.every(read => isReplaced(read, writes));
+}
+
+/** Whether a register had another value by the time of this read. `writes` are all of its key. */
+export function isReplaced(read: KeyStep, writes: readonly KeyStep[]): boolean {
+  if (!writes.every(({ f }) => replacing.has(f))) return false;
+  const sources = writes.filter(({ value }) => sameValue(value, read.value));
+  const writtenBy = sources.reduce((last, { operation }) => Math.max(last, operation.return), -1);
+  return writes.some(({ operation }) => operation.call > writtenBy && operation.return < read.operation.call);
 }

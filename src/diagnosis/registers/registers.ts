@@ -17,7 +17,8 @@ import { convincingAge } from '../incident.ts';
 import { isAmidCrash } from '../loss-in-order.ts';
 import { sidesIn } from '../sides.ts';
 import { endsStale } from '../stale-or-lost.ts';
-import { stepsOn } from '../steps.ts';
+import { type KeyStep, stepsOn } from '../steps.ts';
+import { stuckInWords, stuckRead } from '../stuck-replica.ts';
 import { notFoundLater, rivalLeaders } from '../words.ts';
 import { type ValueAnomaly, type KeyContext, anomaliesIn, isNewerFoundLater } from './value-anomalies.ts';
 import { responsesBehind } from './responses.ts';
@@ -97,7 +98,8 @@ function caseOf(history: History, { anomalies, versions, settled, sides }: KeyAn
   const earliest = [...candidates.toSorted(byTime).slice(0, mostWeighed), ...longest.toSorted(byTime)];
   const alike = earliest.filter(each => isDoubtful(each) === mayBeLost);
   const least = convincingAge(Math.max(...alike.map(each => ageOf(each) ?? 0)));
-  const anomaly = present(alike.find(each => (ageOf(each) ?? least) >= least) ?? alike[0]);
+  const stuck = stuckAnomalies(history, anomalies);
+  const anomaly = present(stuck?.first ?? alike.find(each => (ageOf(each) ?? least) >= least) ?? alike[0]);
   const promised = beginningOf(anomaly, versions);
   const causes = causesOf(history, { promised, broken: anomaly.operation });
   const closing = [...rivalLeaders(history, causes, anomaly.operation), ...(mayBeLost ? [notFoundLater()] : [])];
@@ -112,6 +114,7 @@ function caseOf(history: History, { anomalies, versions, settled, sides }: KeyAn
     extent: missedWrites(anomalies, versions),
     oldestLost: anomalies.flatMap(({ newer }) => newer?.acknowledged?.id ?? []).toSorted((a, b) => a - b)[0],
     isAmidCrash: anomaly.violation === 'lost-write' && isAmidCrash(causes, promised),
+    isStuck: stuck !== null,
     isLate: anomaly.violation === 'stale-read' && !mayBeLost,
     doubt: mayBeLost
       ? endsStale(history, stepsOn(history, { ...anomaly, key: anomaly.operation.key }))
@@ -127,11 +130,26 @@ function caseOf(history: History, { anomalies, versions, settled, sides }: KeyAn
         ),
       ),
     faults: causes.faults.map(({ fault }) => fault.id),
-    sentences: [...sentences, ...closing],
+    sentences: [...sentences, ...(stuck ? [stuckInWords(stuck.lastRead)] : []), ...closing],
     expected,
     actual,
     operations: operations.map(cited => ({ ...cited, remark: remarks[cited.part] })),
   };
+}
+
+/** For a replica that is out of date to the end: when it first returned its last value wrongly, and its last read. */
+function stuckAnomalies(
+  history: History,
+  anomalies: readonly ValueAnomaly[],
+): { readonly first: ValueAnomaly | undefined; readonly lastRead: KeyStep } | null {
+  const { violation, operation } = present(anomalies[0]);
+  if (violation !== 'stale-read') return null;
+  const byId = new Map(anomalies.map(each => [each.operation.id, each]));
+  const steps = stepsOn(history, { operation, key: operation.key });
+  const lastRead = stuckRead(history, steps, read => byId.has(read.operation.id));
+  if (!lastRead) return null;
+  const { version, operation: last } = present(byId.get(lastRead.operation.id));
+  return { first: anomalies.find(each => each.operation.node === last.node && each.version === version), lastRead };
 }
 
 /** How many acknowledged writes came between a value and a response that still had it. At least 1. */
