@@ -11,24 +11,26 @@ export function problems({
   diagnosis,
   results,
 }: Omit<ReportData, 'markdown'>): readonly string[] {
-  const { crashed, errors = [], notReady = [], endedEarly, interrupted, starved } = run?.facts ?? {};
+  const { crashed, errors = [], notReady = [], endedEarly, interrupted } = run?.facts ?? {};
   // A crash has no diagnosis, and a pass that found something must say what excuses it.
   const isExplainedElsewhere = verdict.cause
     ? diagnosis.findings.some(({ signature }) => signature === verdict.cause)
-    : [diagnosis.findings.length === 0 && 'pass', 'vacuous', !starved && 'unknown'].includes(verdict.verdict);
+    : [diagnosis.findings.length === 0 && 'pass', 'vacuous'].includes(verdict.verdict);
   const summaries = results.flatMap(({ checker, summary, validity }) =>
     validity === 'unknown' ? [] : `${checker}: ${summary}`,
   );
   const all = [
-    ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
+    ...(truncated === null || verdict.verdict === 'unknown' ? [] : [`The history is incomplete: ${truncated}`]),
     ...(isExplainedElsewhere ? [] : verdict.reasons.filter(reason => !summaries.includes(reason))),
     ...(crashed ? [crashed] : []),
     ...knownInWords(diagnosis.findings, verdict.verdict),
     ...errors,
-    // A starved run that is `unknown` already lists these among its reasons.
-    ...(starved && verdict.verdict === 'unknown' ? [] : notReady),
+    // The reasons of a run that is `unknown` already have these, a truncation and an interruption.
+    ...(verdict.verdict === 'unknown' ? [] : notReady),
     ...(endedEarly === undefined ? [] : [`The run ended early: ${endedEarly}`]),
-    ...(interrupted ? ['The run was interrupted. The partial history was checked.'] : []),
+    ...(interrupted && verdict.verdict !== 'unknown'
+      ? ['The run was interrupted. The partial history was checked.']
+      : []),
   ];
   return [...new Set(all)];
 }

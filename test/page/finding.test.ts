@@ -63,6 +63,28 @@ test('says what went wrong, and shows it by node, with the cut between those tha
   expect(cut?.y).toBeLessThan(isolated?.y ?? 0);
 });
 
+test.each([1280, 390])('at %i pixels, shows each fault that hit a node of the finding in between', async width => {
+  const fault = (id: number, what: string): string => `fault begin ${id} ${what}\nfault end ${id} ${what}`;
+  const story = `
+    ${fault(1, 'pause n1')}
+    p0@n1 invoke write x 1
+    p0 ok
+    ${['kill n2', 'pause n1', 'pause n3', 'kill n1', 'pause n1'].map((what, at) => fault(at + 2, what)).join('\n')}
+    p1@n2 invoke read x
+    p1 ok null
+    ${fault(7, 'kill n2')}`;
+  await using opened = await openReport(reportOfStory(story), { width });
+  await settled(opened.page);
+  const names = await opened.page.locator('.finding-picture :is(.fault-name, .hit text)').allTextContents();
+  expect(new Set(names.join().match(/#\d/g))).toEqual(new Set(['#2', '#3', '#5', '#6']));
+});
+
+test('says at the top why a run is inconclusive', async () => {
+  const verdict = { verdict: 'unknown', exit: 2, title: 'Open', reasons: ['read(120) returned null'] } as const;
+  await using opened = await openReport(reportOfStory('p0@n1 invoke write x 1\np0 ok', { verdict }));
+  expect(await opened.page.locator('.banner .complaint').allTextContents()).toEqual(verdict.reasons);
+});
+
 test('every key that is affected is one press away, and a link leads back to it', async () => {
   await using opened = await openReport(splitBrain);
   const { page } = opened;

@@ -28,7 +28,7 @@ export function counterexample(context: Context): HTMLElement | null {
         }
       : {
           title: 'Undecided',
-          hint: 'The checker searches for an order of operations that is consistent with every response. This search can take a long time.',
+          hint: 'These checkers came to no result, so this is not a pass.',
         };
   return frame({ id: 'undecided', state, ...words }, ...undecided);
 }

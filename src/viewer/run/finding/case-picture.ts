@@ -8,11 +8,12 @@ import type { ReportData, ReportFault } from '../../../report/data.ts';
 import { type Bar, barsOf } from '../counterexample/bars.ts';
 import type { Context } from '../panel.ts';
 import type { ListedCase } from './cases.ts';
+import { faultsBetween } from './hits.ts';
 import { findingPicture, nameWidthFor } from './picture.ts';
 import { findingScene } from './scene.ts';
 import { waterfall } from './waterfall.ts';
 
-/** The likeliest causes; more would hide the operations. */
+/** The likeliest causes are shaded; more would hide the operations. */
 const mostFaults = 2;
 const longestWords = 24;
 /** Below these, the rows of the nodes cannot be read. */
@@ -38,10 +39,18 @@ function causesOf(bars: readonly Bar[], [first, ...others]: readonly ReportFault
   return first ? [first, ...active].slice(0, mostFaults) : [];
 }
 
+/** The time in which all of these faults were active, as a part of the last one. */
+function totalOutage(faults: readonly ReportFault[]): ReportFault | undefined {
+  const last = faults.at(-1);
+  const [firstToEnd] = faults.toSorted((one, other) => (one.end ?? Infinity) - (other.end ?? Infinity));
+  if (!last || !firstToEnd) return undefined;
+  return { ...last, description: `${last.kind}: all nodes down`, end: firstToEnd.end, endTime: firstToEnd.endTime };
+}
+
 /** Null when the case cites no operation. */
 export function casePicture(
   { report }: Context,
-  { operations, faults }: ListedCase,
+  { operations, faults, allDown = [] }: ListedCase,
   room: number,
 ): SVGSVGElement | null {
   const { data } = report;
@@ -50,18 +59,20 @@ export function casePicture(
   if (bars.length === 0) return null;
   const last = Math.max(...bars.map(({ begin }) => begin.index));
   const heal = data.phases.find(({ name }) => name === 'heal');
-  const causes = causesOf(
-    bars,
-    faults.flatMap(id => data.faults.find(fault => fault.id === id) ?? []),
-  );
+  const byId = (id: number): ReportFault | readonly never[] => data.faults.find(fault => fault.id === id) ?? [];
+  const outage = totalOutage(allDown.flatMap(byId));
+  const causes = causesOf(bars, faults.flatMap(byId));
+  const parts = bars.map(bar => {
+    const part = present(cited.get(bar.id));
+    // The whole name, by which its row is found.
+    const node = report.operations.nodes[report.operations.node[bar.id] as number] ?? '';
+    return { ...bar, ...part, node, words: wordsOf(bar, part) };
+  });
   const scene = findingScene({
-    bars: bars.map(bar => {
-      const part = present(cited.get(bar.id));
-      // The whole name, by which its row is found.
-      const node = report.operations.nodes[report.operations.node[bar.id] as number] ?? '';
-      return { ...bar, ...part, node, words: wordsOf(bar, part) };
-    }),
-    faults: causes,
+    bars: parts,
+    // Beside a total outage, one more kill explains nothing. A partition may.
+    faults: outage ? [...causes.filter(({ groups }) => groups !== null), outage] : causes,
+    between: faultsBetween(parts, data.faults),
     nodes: data.header.nodes,
     heal: heal?.index ?? null,
     room: room - nameWidthFor(data.header.nodes),

@@ -7,6 +7,7 @@ import { svg } from '../../parts/dom.ts';
 import { textWidth } from '../chart/cut-text.ts';
 import { faultTime, faultWords } from '../chart/fault-words.ts';
 import { operationButton } from '../operations/point.ts';
+import { hitName } from './hits.ts';
 import { barHeight, type FindingScene, labelRow } from './scene.ts';
 
 export interface Labels {
@@ -50,6 +51,7 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
       ...rows.map(({ y }) => svg('line', { class: 'row', x1: 0, x2: width, y1: y, y2: y })),
       ...cuts.map(({ from, to, y }) => svg('line', { class: 'cut', x1: from, x2: to, y1: y, y2: y })),
       ...(healed === null ? [] : healMark(healed, scene, labels)),
+      ...scene.hits.map(hit => hitMark(hit, labels)),
       ...scene.bars.map(operation),
       ...faults.map(fault => faultLabel(fault, labels)),
     ),
@@ -73,6 +75,16 @@ function operation({ bar, x, y, width }: FindingScene['bars'][number]): SVGEleme
     svg('rect', { x, y, width, height: barHeight, rx: 5 }),
     svg('text', { x: x + 10, y: y + 20 }, bar.words, svg('tspan', { class: 'id', dx: 6 }, `#${bar.id}`)),
     bar.remark === null ? null : svg('text', { class: 'remark', x: x + 2, y: y + barHeight + 14 }, bar.remark),
+  );
+}
+
+function hitMark({ fault, from, to, y }: FindingScene['hits'][number], { hasTimes }: Labels): SVGElement {
+  return svg(
+    'g',
+    { class: 'hit' },
+    svg('title', {}, `${faultWords(fault)}, ${faultTime(fault, hasTimes)}`),
+    svg('text', { x: from, y: y + 11 }, hitName(fault)),
+    svg('rect', { x: from, y: y + 13, width: to - from, height: 4, rx: 2 }),
   );
 }
 

@@ -10,6 +10,7 @@ import { textWidth } from '../chart/cut-text.ts';
 import { type Axis, orderAxis, type Placed } from '../counterexample/axis.ts';
 import type { Bar } from '../counterexample/bars.ts';
 import { placedFaults, rowsOf, type SceneFault } from '../counterexample/scene.ts';
+import { hitHeight, hitsOn } from './hits.ts';
 
 /** The bar of an operation, and what the diagnosis says of it. */
 export interface PartBar extends Bar, CitedOperation {}
@@ -20,6 +21,7 @@ export interface FindingScene {
   readonly rows: readonly { readonly node: string; readonly y: number; readonly height: number }[];
   readonly bars: readonly { readonly bar: PartBar; readonly x: number; readonly y: number; readonly width: number }[];
   readonly faults: readonly SceneFault[];
+  readonly hits: readonly (SceneFault & { readonly y: number })[];
   /** Lines between neighbouring rows that a fault kept apart. */
   readonly cuts: readonly { readonly from: number; readonly to: number; readonly y: number }[];
   /** Where everything was healed; null when that was not between the operations. */
@@ -28,8 +30,10 @@ export interface FindingScene {
 
 export interface SceneSource {
   readonly bars: readonly PartBar[];
-  /** Those that are drawn. */
+  /** Those that are shaded. */
   readonly faults: readonly ReportFault[];
+  /** Those that are marked in the rows of their targets. */
+  readonly between: readonly ReportFault[];
   readonly nodes: readonly NodeName[];
   /** Index of the event from which on nothing was broken any more; null when it is not known. */
   readonly heal: number | null;
@@ -45,6 +49,8 @@ const remarkHeight = 16;
 const padding = 20;
 /** More rows would not fit on a screen; then only the nodes of the operations have one. */
 const mostRows = 9;
+/** So many marks widen the axis. The others lie between them. */
+const mostPlacedHits = 10;
 
 export function findingScene(source: SceneSource): FindingScene {
   const { faults, nodes, heal } = source;
@@ -57,6 +63,7 @@ export function findingScene(source: SceneSource): FindingScene {
   const labels = (faults.length + (isHealed ? 1 : 0)) * labelRow;
   let y = labels + 6;
   const drawn: FindingScene['bars'][number][] = [];
+  const hits: FindingScene['hits'][number][] = [];
   const rows = rowNames(bars, nodes, cut?.groups ?? []).map(node => {
     const own = bars
       .filter(bar => nameOf(bar) === node)
@@ -68,7 +75,12 @@ export function findingScene(source: SceneSource): FindingScene {
     const height = rowHeight + (own.some(({ bar }) => bar.remark !== null) ? remarkHeight : 0);
     const stacked = rowsOf(own.map(({ x, width }) => ({ from: x, to: x + width })));
     drawn.push(...own.map((one, at) => ({ ...one, y: y + 6 + (stacked[at] ?? 0) * height })));
-    const row = { node, y, height: height * (1 + Math.max(0, ...stacked)) };
+    const barsHeight = height * (1 + Math.max(0, ...stacked));
+    const marks = hitsOn(node, source.between, axis);
+    // Without bars, the marks may use their room.
+    const top = own.length === 0 ? 4 : barsHeight - 4;
+    hits.push(...marks.map(mark => ({ ...mark, y: y + top + mark.row * hitHeight })));
+    const row = { node, y, height: Math.max(barsHeight, ...marks.map(mark => top + (mark.row + 1) * hitHeight + 4)) };
     y += row.height;
     return row;
   });
@@ -79,6 +91,7 @@ export function findingScene(source: SceneSource): FindingScene {
     rows,
     bars: drawn,
     faults: places,
+    hits,
     cuts: places.flatMap(({ fault, from, to }) =>
       rows
         .slice(1)
@@ -101,8 +114,10 @@ function together(bars: readonly PartBar[]): readonly PartBar[] {
 }
 
 /** Everything that happened gets a place; the faults as much room as their names need. */
-function axisOf({ bars, faults, room }: SceneSource, heal: number | null): Axis {
+function axisOf({ bars, faults, between, room }: SceneSource, heal: number | null): Axis {
   const latest = Math.max(...bars.map(({ begin, end }) => (end ?? begin).index));
+  const sample = between.filter((_, at) => at % Math.ceil(between.length / mostPlacedHits) === 0);
+  const moments = [...sample.map(({ begin }) => begin), ...(heal === null ? [] : [heal])];
   const placed: readonly (Placed & { readonly width: number })[] = [
     ...bars.map(bar => ({ ...bar, width: barWidth(bar) })),
     ...faults.map(({ begin, end }) => ({
@@ -110,7 +125,7 @@ function axisOf({ bars, faults, room }: SceneSource, heal: number | null): Axis 
       end: { index: Math.min(end ?? latest, latest), time: 0 },
       width: 0,
     })),
-    ...(heal === null ? [] : [{ begin: { index: heal, time: 0 }, end: { index: heal, time: 0 }, width: 0 }]),
+    ...moments.map(index => ({ begin: { index, time: 0 }, end: { index, time: 0 }, width: 0 })),
   ];
   return orderAxis({ bars: placed, room, widthOf: ({ width }) => width });
 }
