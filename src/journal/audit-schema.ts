@@ -123,7 +123,16 @@ export const auditRecordSchema = z.object({
     .exactOptional()
     .describe('the strategies of the search'),
   claims: claimsSchema,
-  workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable, noResult })),
+  workloads: z.array(
+    z.object({
+      name: text,
+      consistency: text.nullable(),
+      episodes: count,
+      families: z.array(family).exactOptional().describe('of the faults that took effect in its episodes'),
+      unavailable,
+      noResult,
+    }),
+  ),
   faults: z.array(
     z.object({
       kind: text,

@@ -1,6 +1,7 @@
 /**
  * What a run can come to, the gravest first: how it is marked, and what it means.
  */
+import { countOf, showCount } from '../base/text.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Label } from '../verdict/verdict.ts';
 
@@ -50,3 +51,30 @@ export function markOf({ validity, isMeasure }: CheckResult): Pick<Look, 'mark' 
 }
 
 export const gravestFirst = Object.keys(verdicts) as readonly AnyVerdict[];
+
+/** How a whole can have each verdict although every run that it counts has passed. */
+export const despitePasses: Readonly<Record<Exclude<AnyVerdict, 'pass'>, string>> = {
+  fail: 'another check failed',
+  error: 'the test itself failed',
+  unknown: 'not everything was checked',
+  interrupted: 'the test was interrupted',
+  unfinished: 'the test did not finish',
+  vacuous: 'too little was tested',
+  limit: 'a threshold was crossed',
+};
+
+interface Tally {
+  readonly verdict: AnyVerdict;
+  readonly good: number;
+  readonly total: number;
+  readonly noun: string;
+  /** @default passed */
+  readonly how?: string;
+}
+
+/** `2 of 3 runs passed`. Where that alone suggests another verdict, it says why not. */
+export function tallyInWords({ verdict, good, total, noun, how = 'passed' }: Tally): string {
+  const counts = `${showCount(good)} of ${countOf(total, noun)} ${how}`;
+  if (verdict === 'pass') return good < total ? `${counts}, and the rest tested too little to count` : counts;
+  return good === total && total > 0 ? `${counts}, but ${despitePasses[verdict]}` : counts;
+}

@@ -46,7 +46,7 @@ const kinds: Readonly<Record<Problem['kind'], { readonly verdict: RunVerdict; re
   violation: { verdict: 'fail', title: 'A violation was found' },
   undiagnosed: { verdict: 'fail', title: 'A violation was found' },
   harness: { verdict: 'error', title: 'The test itself failed' },
-  undecided: { verdict: 'unknown', title: 'No violation found, but not everything was checked' },
+  undecided: { verdict: 'unknown', title: 'Not everything was checked' },
   untested: { verdict: 'vacuous', title: 'Too little was tested' },
   threshold: { verdict: 'limit', title: 'A threshold was crossed' },
 };

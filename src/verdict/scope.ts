@@ -74,14 +74,50 @@ export function scopeInWords(runs: readonly Scoped[], { isAudit } = { isAudit: f
       ...listed('services without requests or faults', untouched, 10),
     ];
     const on = bySystem.size > 1 ? ` on ${system}` : '';
-    const under =
-      tried.length === 0 ? 'without faults' : `under ${enumerate(unique(tried.map(({ kind }) => kind)), 6)}`;
+    const tested = own.map(({ workload, faults }) => ({
+      workload,
+      faults: faults.flatMap(({ kind, effective }) => (effective > 0 ? kind : [])),
+    }));
     const command = own[0]?.command && !isAudit ? `. Run: ${own[0].command}` : '';
     return [
-      `tested${on}: ${enumerate(workloads, 4)} ${under}`,
+      `tested${on}: ${testedInWords(testedGroups(tested))}`,
       ...(gaps.length === 0 ? [] : [`not tested${on}: ${gaps.join('; ')}${command}`]),
     ];
   });
+}
+
+export interface TestedGroup {
+  readonly workloads: readonly string[];
+  readonly faults: readonly string[];
+  /** Whether each workload met all of the faults. */
+  readonly isEach: boolean;
+}
+
+/** The workloads that met faults, and then those that met none. */
+export function testedGroups(
+  runs: readonly { readonly workload: string; readonly faults: readonly string[] }[],
+): readonly TestedGroup[] {
+  const all = Array.from(
+    groupBy(runs, ({ workload }) => workload),
+    ([workload, own]) => ({ workload, faults: unique(own.flatMap(({ faults }) => faults)) }),
+  );
+  const groups = [all.filter(({ faults }) => faults.length > 0), all.filter(({ faults }) => faults.length === 0)];
+  return groups
+    .filter(group => group.length > 0)
+    .map(group => {
+      const faults = unique(group.flatMap(each => each.faults));
+      const isEach = group.every(each => each.faults.length === faults.length);
+      return { workloads: group.map(({ workload }) => workload), faults, isEach };
+    });
+}
+
+/** `lin-kv under kill; g-set without faults`. `suffix` follows the names of the faults. */
+export function testedInWords(groups: readonly TestedGroup[], suffix = ''): string {
+  const parts = groups.map(({ workloads, faults, isEach }) => {
+    const under = `${isEach ? ' under' : ', each under some of'} ${enumerate(faults, 6)}${suffix}`;
+    return enumerate(workloads, 4) + (faults.length === 0 ? ' without faults' : under);
+  });
+  return parts.join('; ') || 'nothing';
 }
 
 /** An audit names these with its other gaps, which it shows even when it omits its scope. */

@@ -120,7 +120,7 @@ test('a pass says what held, and its largest gap', async () => {
 
     ✓ Durability, consistency, integrity and recovery held
 
-      Tested: lin-kv, under crash faults.
+      Tested: lin-kv under crash faults.
       Largest gap: g-set and pause were not tested (the audit ended first; give it
       more time).
 
@@ -181,7 +181,7 @@ test('terminal, page, Markdown and JSON of one journal give the same counts and 
     expect([json.passed, json.episodes]).toEqual([passed, episodes.length]);
     for (const finding of json.findings) expect(finding.episodes).toBeLessThanOrEqual(episodes.length - passed);
 
-    const counts = countsInWords({ audits: [json] });
+    const counts = countsInWords({ audits: [json], verdict: page.verdict });
     expect(counts).toMatch(
       new RegExp(`^(${json.findings.length} findings?, )?${passed} of ${episodes.length} episode`),
     );
@@ -212,7 +212,7 @@ test('a family counts as tested only with a result, although a fault of its kind
   const { summary } = journalResult(await auditOf(place.out, [kill({ 'lin-kv': [] })]));
   // A crash state in which nothing is lost is a crash, and its kind is listed under power-loss.
   const audits = summary.audits.map(each => ({ ...each, faults: each.faults.map(one => ({ ...one, effective: 1 })) }));
-  expect(summaryText({ ...summary, audits }, screen)).toContain('Tested: lin-kv, under crash faults.');
+  expect(summaryText({ ...summary, audits }, screen)).toContain('Tested: lin-kv under crash faults.');
 });
 
 test.each([[[]], [['lost-write']]])(

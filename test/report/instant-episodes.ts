@@ -1,4 +1,4 @@
-/** Audits of instant episodes. An episode is `{ kinds, runs }`, and `runs` has the violations of each workload. */
+/** Audits of instant episodes. An episode is `{ kinds, runs }`, and `runs` has the violations of each workload. `open` are kinds of other problems. */
 import fc from 'fast-check';
 import { openJournal } from '../../src/cli/run/open-journal.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
@@ -37,7 +37,7 @@ export async function auditOf(out, episodes, options = {}) {
   return journal;
 }
 
-export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, role = 'episode', observed }) {
+export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, role = 'episode', observed, open = [] }) {
   const schedule = kinds.map((kind, index) => ({ id: index + 1, kind, parameters: {} }));
   let alongside;
   for (const [workload, found] of Object.entries(runs)) {
@@ -48,6 +48,7 @@ export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, rol
       signature: `${id}:${workload}`,
       title: id,
     }));
+    problems.push(...open.map(kind => ({ kind, code: 'test', messages: [kind] })));
     const each = { name: role === 'regression' ? 'plan' : name, planned, purpose: { role } };
     const { directory } = instantRun(journal, each, { problems, observed, ...(alongside && { alongside }) });
     alongside ??= journal.pathOf(directory);

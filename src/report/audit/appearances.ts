@@ -10,6 +10,17 @@ export function appearancesOf(finding: AuditFinding): Appearance[] {
   return finding.appearances ?? [{ signature, workload, kinds, families, episodes, run, rate, plan }];
 }
 
+export interface Trigger {
+  /** Replays without these faults passed. */
+  readonly needs: readonly string[];
+  readonly seenWith: readonly string[];
+}
+
+/** What every report names as the faults of a finding. */
+export function triggerOf({ kinds, needs = [], seenWith = kinds }: Appearance): Trigger {
+  return { needs, seenWith };
+}
+
 export function needsNoFault(finding: AuditFinding): boolean {
   return appearancesOf(finding).some(({ kinds }) => kinds.length === 0);
 }

@@ -92,7 +92,7 @@ interface Seen extends Sighting {
   readonly execution: PlacedExecution;
 }
 
-function appearanceOf({ signature, suspects, execution }: Seen, shrunk: Shrunk): Appearance {
+function appearanceOf({ signature, suspects, after, execution }: Seen, shrunk: Shrunk): Appearance {
   const { path, result, size, begun } = execution;
   const small = shrunk.findLast(each => each.path === path && each.signature === signature);
   const faults = small?.needs ?? suspects;
@@ -101,7 +101,7 @@ function appearanceOf({ signature, suspects, execution }: Seen, shrunk: Shrunk):
     signature,
     workload: result.workload,
     kinds: kindsOf(faults),
-    seenWith: kindsOf(small?.needs ?? begun).filter(kind => !needs.includes(kind)),
+    seenWith: kindsOf(small?.needs ?? after ?? begun).filter(kind => !needs.includes(kind)),
     needs,
     families: familiesOf(faults),
     episodes: 1,

@@ -4,10 +4,11 @@
  */
 import { guaranteeNames } from '../../base/claims.ts';
 import { sum } from '../../base/sum.ts';
-import { countOf, enumerate, showCount } from '../../base/text.ts';
+import { countOf, enumerate } from '../../base/text.ts';
+import { type TestedGroup, testedGroups, testedInWords } from '../../verdict/scope.ts';
 import { mostSevere, problemInWords } from '../../verdict/suite.ts';
-import { verdicts } from '../verdicts.ts';
-import { hasResult, rowsOf } from './cell-words.ts';
+import { tallyInWords, verdicts } from '../verdicts.ts';
+import { hasResult } from './cell-words.ts';
 import { largestGap } from './gaps.ts';
 import type { AuditReport, ReportedFinding } from './schema.ts';
 import type { AuditSummary, Obstacle } from './summary.ts';
@@ -60,20 +61,20 @@ export function worstFinding(audits: readonly AuditReport[]): ReportedFinding | 
 }
 
 /** `2 findings, 3 of 6 episodes passed` */
-export function countsInWords({ audits }: Pick<AuditSummary, 'audits'>): string {
+export function countsInWords({ audits, verdict }: Pick<AuditSummary, 'audits' | 'verdict'>): string {
   const findings = audits.flatMap(each => each.findings);
   const counts = [
     { label: 'finding', count: findings.filter(({ status }) => status === 'violated').length },
     { label: 'known bug', count: findings.filter(({ status }) => status === 'quarantined').length },
     { label: 'unclaimed finding', count: findings.filter(({ status }) => status === 'observed').length },
   ];
-  const episodes = countOf(sum(audits.map(each => each.episodes)), 'episode');
+  const total = sum(audits.map(each => each.episodes));
   // Records of earlier releases do not say how many passed.
   const isKnown = audits.every(({ passed }) => passed !== undefined);
-  const passed = showCount(sum(audits.map(each => each.passed ?? 0)));
+  const good = sum(audits.map(each => each.passed ?? 0));
   return [
     ...counts.filter(({ count }) => count > 0).map(({ label, count }) => countOf(count, label)),
-    isKnown ? `${passed} of ${episodes} passed` : episodes,
+    isKnown ? tallyInWords({ verdict, good, total, noun: 'episode' }) : countOf(total, 'episode'),
   ].join(', ');
 }
 
@@ -91,7 +92,7 @@ function ofFinding(finding: ReportedFinding, { audits, obstacles }: AuditSummary
   };
 }
 
-/** The title of an inconclusive run says that nothing was found, which is not true of this audit. */
+/** In the journals of earlier releases, the title of an inconclusive run says that nothing was found. */
 function besideFinding(obstacle: Obstacle): Obstacle {
   const isInconclusiveRun = obstacle.exit === exitOf.unknown && obstacle.command !== undefined;
   return isInconclusiveRun ? { ...obstacle, title: 'A run was inconclusive' } : obstacle;
@@ -118,7 +119,8 @@ function ofPass({ audits, remarks }: AuditSummary): Headline {
   const on = ({ name }: AuditReport): string => (audits.length > 1 ? ` on ${name}` : '');
   const sentences = audits.flatMap(audit => {
     const gap = largestGap(audit);
-    return [`Tested${on(audit)}: ${testedInWords(audit)}.`, ...(gap ? [`Largest gap${on(audit)}: ${gap}.`] : [])];
+    const tested = testedInWords(testedIn(audit), ' faults');
+    return [`Tested${on(audit)}: ${tested}.`, ...(gap ? [`Largest gap${on(audit)}: ${gap}.`] : [])];
   });
   const title = heldInWords(audits);
   return { tone: 'good', title, facts: null, sentences, notes: remarks, next: null, finding: null };
@@ -140,11 +142,12 @@ function heldInWords(audits: readonly AuditReport[]): string {
   return `${names.charAt(0).toUpperCase()}${names.slice(1)} held`;
 }
 
-function testedInWords(audit: AuditReport): string {
-  const workloads = audit.workloads.filter(({ episodes }) => episodes > 0).map(({ name }) => name);
-  const families = rowsOf(audit)
-    .filter(({ cells }) => cells.some(hasResult) && cells[0]?.family !== 'none')
-    .map(({ label }) => label);
-  const under = families.length === 0 ? 'without faults' : `under ${enumerate(families, 6)} faults`;
-  return `${enumerate(workloads, 4)}, ${under}`;
+/** Records of earlier releases do not say which workload met which faults. */
+export function testedIn({ workloads, cells }: AuditReport): readonly TestedGroup[] {
+  const tested = [...new Set(cells.filter(hasResult).map(({ family }) => family))].filter(family => family !== 'none');
+  return testedGroups(
+    workloads.flatMap(({ name, episodes, families = tested }) =>
+      episodes > 0 ? { workload: name, faults: tested.filter(family => families.includes(family)) } : [],
+    ),
+  );
 }

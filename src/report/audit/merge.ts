@@ -50,11 +50,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     ...(shards.every(({ passed }) => passed !== undefined) && { passed: sum(shards.map(({ passed = 0 }) => passed)) }),
     ...totalWork(shards),
     ...totalEffort(shards),
-    workloads: summed(
-      shards.flatMap(({ workloads }) => workloads),
-      ({ name }) => name,
-      ['episodes'],
-    ),
+    workloads: mergeWorkloads(shards.flatMap(({ workloads }) => workloads)),
     faults: summed(
       shards.flatMap(({ faults }) => faults),
       ({ kind }) => kind,
@@ -79,6 +75,13 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
   };
   const { held: _held, contradicted: _contradicted, failed: _failed, shard: _shard, ...report } = merged;
   return { ...report, cells: matrixOf(merged) };
+}
+
+function mergeWorkloads(all: AuditRecord['workloads']): AuditRecord['workloads'] {
+  return summed(all, ({ name }) => name, ['episodes']).map(workload => {
+    const families = all.flatMap(each => (each.name === workload.name && each.families) || []);
+    return workload.families ? { ...workload, families: [...new Set(families)] } : workload;
+  });
 }
 
 function withCommands(finding: AuditFinding, out: string): AuditReport['findings'][number] {

@@ -61,11 +61,15 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     ...totalWork(tests),
     ...effortOf(standings.map(({ execution }) => execution)),
     passed: episodes.filter(runs => hasPassed(runs, counted)).length,
-    workloads: audit.workloads.map(each => ({
-      ...each,
-      episodes: conclusive.filter(({ result }) => result.workload === each.name).length,
-      ...whyNoResult(tests.filter(({ result }) => result.workload === each.name)),
-    })),
+    workloads: audit.workloads.map(each => {
+      const own = conclusive.filter(({ result }) => result.workload === each.name);
+      return {
+        ...each,
+        episodes: own.length,
+        families: [...new Set(own.flatMap(run => testedFamilies(run.begun)))],
+        ...whyNoResult(tests.filter(({ result }) => result.workload === each.name)),
+      };
+    }),
     faults: audit.faults.map(fault => {
       const planned = onePerEpisode(tests).flatMap(each => each.planned.filter(({ kind }) => kind === fault.kind));
       const effective = sum(begun.map(each => (each.kind === fault.kind ? each.effective : 0)));

@@ -8,7 +8,7 @@ import { effortInWords, sourcesInWords } from './effort-words.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
 import type { Appearance, AuditFinding, EarlierFinding } from '../../journal/audit-schema.ts';
 import { variantsInWords } from '../../journal/variants.ts';
-import { appearancesOf, isRepetition } from './appearances.ts';
+import { appearancesOf, isRepetition, type Trigger, triggerOf } from './appearances.ts';
 import { effortOfRows, rowsOf } from './cell-words.ts';
 import { functionsInWords } from './functions.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
@@ -40,7 +40,9 @@ export function factsOfFinding(finding: AuditFinding): string {
 }
 
 function conditionsOf(finding: AuditFinding): string {
-  return faultsOfFinding(finding) + (finding.variants ? `, on a cluster ${variantsInWords(finding.variants)}` : '');
+  return (
+    triggerInWords(triggerOf(finding)) + (finding.variants ? `, on a cluster ${variantsInWords(finding.variants)}` : '')
+  );
 }
 
 /** If no replay failed, the rate counts the first run too. */
@@ -60,11 +62,7 @@ export function alsoInWords(finding: AuditFinding): readonly string[] {
 }
 
 /** `under kill` says that replays without kills passed. Any other fault was only `seen with` the finding. */
-function faultsOfFinding({
-  kinds,
-  needs = [],
-  seenWith = kinds,
-}: Pick<Appearance, 'kinds' | 'needs' | 'seenWith'>): string {
+export function triggerInWords({ needs, seenWith }: Trigger): string {
   if (seenWith.length === 0) return underFaults(needs);
   const seen = `seen with ${seenWith.join(' + ')}`;
   return needs.length === 0 ? seen : `${underFaults(needs)} and ${seen}`;
@@ -90,7 +88,7 @@ const mostPlaces = 8;
 
 /** A place may contain "and", so semicolons separate them. */
 function placesInWords(appearances: readonly Appearance[]): string {
-  const places = [...new Set(appearances.map(faultsOfFinding))];
+  const places = [...new Set(appearances.map(triggerOf).map(triggerInWords))];
   const more = places.length - mostPlaces;
   return [...places.slice(0, mostPlaces), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }

@@ -3,12 +3,11 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { countOf } from '../../base/text.ts';
 import { problemInWords } from '../../verdict/suite.ts';
 import { labelOfExit } from '../../verdict/verdict.ts';
 import { summaryMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
-import { verdicts } from '../verdicts.ts';
+import { tallyInWords, verdicts } from '../verdicts.ts';
 import type { CallResult, CallRun } from './call.ts';
 import { bugsMarkdown, hasPast } from '../overview/words.ts';
 
@@ -32,7 +31,7 @@ export function callMarkdown(
   if (runs.length === 1 && runs[0]?.verdict === label) return [describe(runs[0]), ...rows].join('\n');
   const good = runs.length - bad.length;
   return [
-    `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
+    `## ${label.toUpperCase()}: ${tallyInWords({ verdict: label, good, total: runs.length, noun: 'run', how: 'as expected' })}`,
     '',
     ...rows,
     ...[...problems.map(problemInWords), ...scope].flatMap(line => [markdownLine(line), '']),

@@ -6,7 +6,7 @@
 import { countOf, showCount } from '../../base/text.ts';
 import { openingOf } from '../audit/headline.ts';
 import { bugsHeadline } from '../overview/words.ts';
-import { verdicts } from '../verdicts.ts';
+import { despitePasses, verdicts } from '../verdicts.ts';
 import { countVerdicts, isJudged, lastNightRuns, type VerdictCount } from './cells.ts';
 import { type Combination, type IndexData, undated } from './data.ts';
 import { dayMs, nightLabel, nightOf } from './night.ts';
@@ -15,9 +15,12 @@ import { showHours } from './show.ts';
 export type IndexFacts = Omit<IndexData, 'markdown'>;
 
 /** What is new. Only a pass may say that nothing is. */
-export function headline({ summary, overview, verdict }: IndexFacts): string {
+export function headline({ summary, overview, verdict, runs }: IndexFacts): string {
   if (summary) return openingOf(summary, overview).title;
-  return bugsHeadline(overview) ?? (verdict === 'pass' ? 'No new bugs' : 'Not every test passed');
+  if (verdict === 'pass') return bugsHeadline(overview) ?? 'No new bugs';
+  const haveAllPassed = runs.length > 0 && runs.every(run => run.verdict === 'pass' && run.exit === 0);
+  const otherwise = haveAllPassed ? `Every run passed, but ${despitePasses[verdict]}` : 'Not every test passed';
+  return bugsHeadline(overview) ?? otherwise;
 }
 
 /** `213 runs in 9 nights, 71 h tested` */
@@ -72,8 +75,8 @@ export function lastNightTitle(index: IndexFacts): string {
   if (night === undated) return 'No date';
   if (index.nights.length === 1 && night === nightOf(index.madeAt)) return `Since ${nightLabel(night)}, 12:00 UTC`;
   return nightsWithout(index) === 0
-    ? `Latest nightly run, ${nightLabel(night)}`
-    : `Nightly run of ${nightLabel(night)}`;
+    ? `Latest nightly run, night of ${nightLabel(night)}`
+    : `Night of ${nightLabel(night)}`;
 }
 
 /** How many nights without runs there were between the last night with runs and the making of the index. */

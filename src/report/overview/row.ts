@@ -9,6 +9,7 @@ import type { BugState } from '../../journal/bugs.ts';
 import { commitSchema } from '../../journal/build-schema.ts';
 import type { NightJob } from '../../journal/nights/schema.ts';
 import { type BugStanding, isSeen } from '../../journal/nights/status.ts';
+import { type Trigger, triggerOf } from '../audit/appearances.ts';
 import { appearancesInWords } from '../audit/words.ts';
 import { ordealCommand, withFlags } from '../commands.ts';
 import { commitRange, stripOf } from '../../journal/nights/last-good.ts';
@@ -46,6 +47,7 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
     signatures: [...new Set(seen.map(({ signature }) => signature))],
     trigger,
     isTriggerConfirmed,
+    ...shownTrigger(standing, example),
     strip: stripOf(standing, jobs),
     reason: reasonOf(standing, { example, obstacle }) + (since ? ` That began at ${since}.` : ''),
     sentences: sightings.findLast(each => each.bug.sentences.length > 0)?.bug.sentences ?? [],
@@ -64,8 +66,16 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
   };
 }
 
-export function nightOfJob({ night, build }: NightJob): Overview['nights'][number] {
-  return { night, ...commitSchema.parse(build) };
+/** That of its finding, unless its file or an earlier night knows better. */
+function shownTrigger({ bug, nights }: BugStanding, example: Sighting | undefined): Trigger {
+  const { trigger, isTriggerConfirmed, file } = bug;
+  const isKnown = file !== undefined || (isTriggerConfirmed && nights.slice(0, -1).some(isSeen));
+  if (example?.partOf && !isKnown) return triggerOf(example.partOf);
+  return isTriggerConfirmed ? { needs: trigger, seenWith: [] } : { needs: [], seenWith: trigger };
+}
+
+export function nightOfJob({ night, at, build }: NightJob): Overview['nights'][number] {
+  return { night, at, ...commitSchema.parse(build) };
 }
 
 function reasonOf(

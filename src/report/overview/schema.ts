@@ -6,7 +6,10 @@ import { statuses } from '../../journal/nights/status.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
-const night = commitSchema.extend({ night: text.describe('the date on which it began, at noon UTC') });
+const night = commitSchema.extend({
+  night: text.describe('the date on which it began, at noon UTC'),
+  at: text.optional().describe('when the last run of its job began'),
+});
 
 const row = findingSchema.pick({ incident: true, leads: true }).extend({
   id: text,
@@ -20,6 +23,8 @@ const row = findingSchema.pick({ incident: true, leads: true }).extend({
   issue: text.optional(),
   trigger: texts,
   isTriggerConfirmed: z.boolean(),
+  needs: texts.optional().describe('the faults without which its replays passed'),
+  seenWith: texts.optional().describe('the other faults that came before it'),
   first: night.optional(),
   last: night.optional(),
   strip: text.describe('a character for each night: x seen, o tested and not seen, - not tested'),

@@ -2,6 +2,7 @@
 import { commitInWords, shortCommit } from '../../base/commit.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, wrap } from '../../base/text.ts';
+import { triggerInWords } from '../audit/words.ts';
 import { showForeign } from '../format.ts';
 import { leadsInWords } from '../leads/words.ts';
 import { nightLabel } from '../many-runs/night.ts';
@@ -33,15 +34,15 @@ export function titleOfRow({ title, system }: BugRow, { bugs }: Overview): strin
   return system !== '' && bugs.some(other => ![system, ''].includes(other.system)) ? `${title} on ${system}` : title;
 }
 
-export function triggerOfRow({ trigger, isTriggerConfirmed }: BugRow): string {
-  if (trigger.length === 0) return isTriggerConfirmed ? 'no fault' : '';
-  return `${isTriggerConfirmed ? '' : 'seen with '}${trigger.join(' + ')}`;
+/** Empty if its runs did not record their faults. */
+export function triggerOfRow({ needs = [], seenWith = [], isTriggerConfirmed }: BugRow): string {
+  return isTriggerConfirmed || needs.length + seenWith.length > 0 ? triggerInWords({ needs, seenWith }) : '';
 }
 
-/** `3f2a91c0` and `21 Nov`. A plus marks uncommitted changes. */
+/** `3f2a91c0` and `21 Nov`: the day of the job, which may be the second of its night. A plus marks uncommitted changes. */
 export function seenAt(at: BugRow['first']): readonly string[] {
   const commit = at?.commit === undefined ? [] : [shortCommit(at.commit) + (at.isDirty ? '+' : '')];
-  return at ? [...commit, nightLabel(at.night)] : [];
+  return at ? [...commit, nightLabel(at.at?.slice(0, 10) || at.night)] : [];
 }
 
 /** `seen in 1 of 3 nights (·■□)` */

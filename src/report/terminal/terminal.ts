@@ -5,14 +5,14 @@
  * it was seen, where everything is kept, and the command that repeats the run.
  */
 import { styled } from '../../base/terminal-text.ts';
-import { countOf, wrap } from '../../base/text.ts';
+import { wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
 import { knownInWords } from '../../verdict/quarantine.ts';
 import type { SuiteDecision } from '../../verdict/suite.ts';
 import { labelOf, type Verdict } from '../../verdict/verdict.ts';
 import type { Judgement } from '../../check-runner/judging.ts';
 import { drawingOf, inAll, sentencesOf, valuesOf } from './finding-text.ts';
-import { type AnyVerdict, markOf, verdicts } from '../verdicts.ts';
+import { type AnyVerdict, markOf, tallyInWords, verdicts } from '../verdicts.ts';
 
 export interface TextReport {
   /** What was judged. */
@@ -63,7 +63,8 @@ export function suiteLine(
 ): string {
   const good = counted.filter(run => run.exit === 0).length;
   const how = counted.every(run => (run.exit === 0) === (run.verdict === 'pass')) ? 'passed' : 'as expected';
-  return `\n${verdictLabel(verdict, colour)} ${good} of ${countOf(counted.length, noun)} ${how} (exit code ${exit})\n`;
+  const tally = tallyInWords({ verdict, good, total: counted.length, noun, how });
+  return `\n${verdictLabel(verdict, colour)} ${tally} (exit code ${exit})\n`;
 }
 
 const colours = {

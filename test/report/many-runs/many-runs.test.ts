@@ -84,14 +84,14 @@ test('the terminal shows findings, runs that did not pass, and at the end what i
                 seen in 1 of 3 nights (■□□): 19 Nov
                 Absent from 2 later runs that could have shown it.
     ✗ new       Stale reads on redis-sentinel
-                seen in 1 of 3 nights (□□■): 21 Nov
+                seen in 1 of 3 nights (□□■): 22 Nov
                 Seen in 1 run, and not accepted.
                 npx ordeal accept runs/2026-11-22T01:00-i
 
     not passed in the latest nightly run
       1… 1✓  etcd, lin-kv, kill-one: no verdict.json: the run was killed, or is still in progress
 
-    FAIL 1 new bug. Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
+    FAIL 1 new bug. Latest nightly run, night of 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
       ? planted bug not found: toy with stale-read, lin-kv, none
       ? in the previous nightly run but not in the latest: zookeeper, lin-kv, none
     "
@@ -102,11 +102,11 @@ test('Markdown has the same facts, and foreign text cannot be markup', () => {
   expect(indexOf(week).markdown).toMatchInlineSnapshot(`
     "## FAIL: 1 new bug
 
-    ❌ Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
+    ❌ Latest nightly run, night of 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
 
     | Status | Bug | Trigger | First seen | Last seen | Nights | Owner |
     | --- | --- | --- | --- | --- | --- | --- |
-    | ❌ new | Stale reads on redis-sentinel |  | 21 Nov | 21 Nov | seen in 1 of 3 nights (□□■) |  |
+    | ❌ new | Stale reads on redis-sentinel |  | 22 Nov | 22 Nov | seen in 1 of 3 nights (□□■) |  |
     | not seen | Acknowledged writes were lost on redis-sentinel |  | 19 Nov | 19 Nov | seen in 1 of 3 nights (■□□) |  |
     | not seen | Stale reads on toy with stale-read |  | 20 Nov | 20 Nov | seen in 1 of 3 nights (·■□) |  |
 
@@ -171,7 +171,7 @@ test('says how many nights since the last one had no runs', () => {
     "
     1 run in 1 night, 60 min tested: 1 pass
 
-    PASS No new bugs. Nightly run of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.
+    PASS No new bugs. Night of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.
     "
   `);
 });

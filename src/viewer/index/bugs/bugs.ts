@@ -40,7 +40,7 @@ function bugRow(row: BugRow, context: Context, isOpen: boolean): HTMLElement {
       showForeign(titleOfRow(row, overview)),
       name && element('small', {}, showForeign(name)),
     ),
-    element('span', {}, showForeign(triggerOfRow(row), 80)),
+    element('span', {}, showForeign(triggerOfRow(row), 200)),
     sighting('first', row.first),
     sighting('last', row.last),
     strip(row, overview, nightsInRow),
