@@ -9,6 +9,8 @@ export interface RuntimeEnvironment {
   readonly engine: string | null;
   /** Empty for processes. */
   readonly images: readonly NodeImage[];
+  /** The IPv4 addresses of each node. Missing for processes, and before format 7. */
+  readonly addresses?: Readonly<Record<NodeName, readonly string[]>>;
 }
 
 export interface NodeImage {

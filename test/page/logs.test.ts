@@ -3,6 +3,7 @@
  */
 import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { NodeLogText, Report } from '../../src/report/data.ts';
 import { type OpenPage, settled, useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
@@ -120,4 +121,24 @@ test('of many lines, only those around the selected operation are shown, but all
   await panel.getByRole('button', { name: 'zoom in on operation #3' }).click();
   await settled(opened.page);
   expect(await panel.innerText()).toContain('500 lines in the visible range.');
+});
+
+test('repeated lines take one row until they are unfolded, and addresses have names that the search finds', async () => {
+  const repeats = Array.from({ length: 600 }, (_, at): Line => [at, `03:04:05.${at} no route to 10.0.0.3:80`]);
+  const report = reportWith([log('n1', repeats), log('n2', [[300, 'vote']])]);
+  const { plan } = await planRun({ system: 'toy' });
+  const environment = { runtime: 'docker', engine: null, images: [], addresses: { n2: ['10.0.0.3'] } } as const;
+  const run = { plan, environment, host: {}, facts: { errors: [], crashed: null, interrupted: false, skipped: [] } };
+  await using opened = await openReport({ ...report, data: { ...report.data, run } });
+  const panel = await panelOf(opened);
+  expect(await rowsOf(panel)).toEqual([
+    '0.000 s|n1|03:04:05.0 no route to 10.0.0.3:80 (n2)repeated 599 times, until 0.599 s',
+    '0.300 s|n2|vote',
+  ]);
+  await panel.getByLabel('containing').fill('(n2)');
+  expect(await panel.innerText()).toContain('600 of 601 lines');
+  await panel.locator('summary').click();
+  const unfolded = panel.locator('details div');
+  expect(await unfolded.nth(598).textContent()).toBe('0.599 s  03:04:05.599 no route to 10.0.0.3:80 (n2)');
+  expect(await unfolded.count()).toBe(599);
 });

@@ -151,7 +151,10 @@ export class DockerCluster implements Cluster {
     this.order = order;
     this.lost = launched.tunnel?.lost;
     this.run = launched.run;
-    this.environment = { runtime: 'docker', engine: engine.version, images: parts.images };
+    const addresses = Object.fromEntries(
+      parts.nodes.map(({ node }) => [node.name, [...new Set([node.address, node.peerAddress])]]),
+    );
+    this.environment = { runtime: 'docker', engine: engine.version, images: parts.images, addresses };
     const spared = options.groups?.flatMap(({ nodes, faults }) => (faults ? [] : nodes)) ?? [];
     const faulted = parts.nodes.filter(({ node }) => !spared.includes(node.name));
     this.nodes = faulted.map(({ node: { name, address } }) => ({ name, address }));

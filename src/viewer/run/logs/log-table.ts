@@ -3,6 +3,7 @@
  * selected operation ran have a mark at their side.
  */
 
+import { times } from '../../../base/text.ts';
 import type { Report } from '../../../report/data.ts';
 import { showClock, showForeign, showTime } from '../../../report/format.ts';
 import { errorLevel } from '../../../report/log-kinds.ts';
@@ -12,10 +13,12 @@ import { nodeName } from '../chart/node-look.ts';
 import type { selectedDuring } from '../operations/selection.ts';
 import { operationWords } from '../operations/words.ts';
 import type { Span } from '../state.ts';
+import type { Folded } from './fold-repeats.ts';
 import type { LogEntry } from './merge-logs.ts';
+import type { NameNodes } from './node-names.ts';
 
 interface LogTable {
-  readonly shown: readonly LogEntry[];
+  readonly shown: readonly Folded<LogEntry>[];
   /** Whether each node has a column of its own. */
   readonly columns: boolean;
   /** The selected operation. */
@@ -23,13 +26,14 @@ interface LogTable {
   /** Set after a link into the logs. */
   readonly moment: number | null;
   readonly incident: Span | null;
+  readonly nameNodes: NameNodes;
 }
 
 const longestLine = 5000;
 
 export function logTable(
   { data, operations }: Report,
-  { shown, columns, during, moment, incident }: LogTable,
+  { shown, columns, during, moment, incident, nameNodes }: LogTable,
 ): HTMLElement {
   const { logs, header, hasTimes, zeroMs } = data;
   const clocks = zeroMs === undefined ? ['time'] : ['time', 'UTC'];
@@ -43,7 +47,12 @@ export function logTable(
     const isSameTime = before?.time === entry.time && before.log === entry.log;
     const time = entry.stamped && !isSameTime ? timeWords(entry, hasTimes) : '';
     const isWithin = during !== null && entry.time >= during.from && entry.time <= during.to;
-    const line = element('td', { class: errorLevel.test(entry.text) ? 'line severe' : 'line' }, lineText(entry));
+    const line = element(
+      'td',
+      { class: errorLevel.test(entry.text) ? 'line severe' : 'line' },
+      ...namedLine(entry, nameNodes),
+      repeatsOf(entry, { hasTimes, nameNodes }),
+    );
     return element(
       'tr',
       {
@@ -79,6 +88,29 @@ export function logTable(
 function timeWords({ kind, time, until }: LogEntry, hasTimes: boolean): string {
   const isExact = kind === 'gap' || until === time;
   return isExact ? showTime(time, hasTimes) : `≈ ${Math.round((time + until) / 2e9)} s`;
+}
+
+/** The lines are drawn when they are first unfolded, because there may be many thousands. */
+function repeatsOf(
+  { repeats }: Folded<LogEntry>,
+  { hasTimes, nameNodes }: { readonly hasTimes: boolean; readonly nameNodes: NameNodes },
+): HTMLElement | null {
+  const last = repeats.at(-1);
+  if (!last) return null;
+  const summary = element('summary', {}, `repeated ${times(repeats.length)}, until ${timeWords(last, hasTimes)}`);
+  const details = element('details', {}, summary);
+  const unfold = (): void => {
+    for (const entry of repeats)
+      details.append(element('div', {}, `${timeWords(entry, hasTimes)}  `, ...namedLine(entry, nameNodes)));
+  };
+  details.addEventListener('toggle', unfold, { once: true });
+  return details;
+}
+
+function namedLine(entry: LogEntry, nameNodes: NameNodes): readonly (Node | string)[] {
+  return nameNodes(lineText(entry)).map((piece, at) =>
+    at % 2 === 0 ? piece : element('span', { class: 'named' }, showForeign(piece)),
+  );
 }
 
 function lineText({ kind, text }: LogEntry): string {

@@ -3,6 +3,7 @@
  */
 import { formatBytes } from '../../../base/bytes.ts';
 import { orElse } from '../../../base/or-else.ts';
+import { sum } from '../../../base/sum.ts';
 import { countOf, showCount } from '../../../base/text.ts';
 import type { ReportData } from '../../../report/data.ts';
 import { showForeign, showTime } from '../../../report/format.ts';
@@ -17,6 +18,7 @@ import { selectedDuring } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
 import { logTable } from './log-table.ts';
 import { type ChosenLines, chooseLines, type LogEntry, mergeLogs } from './merge-logs.ts';
+import { nodeNamer } from './node-names.ts';
 
 const mostLines = 500;
 /** A quiet store may have logged nothing near an incident. */
@@ -52,6 +54,7 @@ export function logs(context: Context): HTMLElement | null {
     box,
     undatedLogs(report.data),
   );
+  const nameNodes = nodeNamer(report.data.run?.environment?.addresses);
   let entries: readonly LogEntry[] | null = null;
   const refresh = whenVisible(panel, () => {
     entries ??= mergeLogs(report.data.logs);
@@ -64,13 +67,15 @@ export function logs(context: Context): HTMLElement | null {
     if (wanted === null) return fill(summary, 'This is not a valid regular expression.');
     const moment = focus.time === state.view.moment ? focus.time : null;
     const before = state.view.moment !== null && text.value === '' ? linesBeforeMoment : 0;
-    const chosen = chooseLines(entries, { from, to, text: wanted, before, focus: focus.time, most: mostLines });
-    const { shown } = chosen;
     const during = selectedDuring(report, state.view, state.view);
+    const incident = moment === null ? null : shownIncident(context);
+    const breaks = [during, incident].flatMap(span => (span ? [span.from, span.to] : []));
+    const choice = { from, to, text: wanted, before, focus: focus.time, most: mostLines, breaks, nameNodes };
+    const chosen = chooseLines(entries, choice);
+    const { shown } = chosen;
     fill(summary, ...summaryWords(context, chosen, text.value, focus), ...beyondRange(context, chosen, text.value));
     box.hidden = shown.length === 0;
-    const incident = moment === null ? null : shownIncident(context);
-    fill(box, logTable(report, { shown, columns: layout.value === 'columns', during, moment, incident }));
+    fill(box, logTable(report, { shown, columns: layout.value === 'columns', during, moment, incident, nameNodes }));
     if (moment !== null) scrollTo(box, moment);
   });
   text.addEventListener('input', refresh);
@@ -144,10 +149,11 @@ function summaryWords(
   const count = text === '' ? countOf(matching, 'line') : `${showCount(matching)} of ${countOf(inTime, 'line')}`;
   const all = `${count} in the visible range${text === '' ? '' : ` ${matching === 1 ? 'contains' : 'contain'} “${showForeign(text, 60)}”`}`;
   const [first, last] = [shown[0], shown.at(-1)];
-  if (shown.length >= matching || !first || !last) return [`${all}.`];
+  const lines = sum(shown.map(({ repeats }) => 1 + repeats.length));
+  if (lines >= matching || !first || !last) return [`${all}.`];
   const range = `${showTime(first.time, hasTimes)} to ${showTime(last.time, hasTimes)}`;
   return [
-    `${all}; the ${showCount(shown.length)} around ${focus.words} are shown, ${range}. `,
+    `${all}; the ${showCount(lines)} around ${focus.words} are shown, ${range}. `,
     button(`zoom in on ${focus.words}`, () => state.set({ from: first.time, to: last.time })),
   ];
 }

@@ -8,6 +8,8 @@ import type { NodeLogText } from '../../../report/data.ts';
 import { ownMark } from '../../../report/log-kinds.ts';
 import { aroundFocus } from '../operations/focus.ts';
 import type { Span } from '../state.ts';
+import { type Folded, foldRepeats } from './fold-repeats.ts';
+import type { NameNodes } from './node-names.ts';
 
 export interface LogEntry {
   /** Index of the log. */
@@ -63,11 +65,16 @@ interface LogChoice extends Span {
   /** So many lines before the focus are shown even if they are outside the time range. @default 0 */
   readonly before?: number;
   readonly focus: number;
+  /** Of rows. */
   readonly most: number;
+  /** See `foldRepeats`. */
+  readonly breaks?: readonly number[];
+  /** The text is also looked for in the line with these names. */
+  readonly nameNodes?: NameNodes;
 }
 
 export interface ChosenLines {
-  readonly shown: readonly LogEntry[];
+  readonly shown: readonly Folded<LogEntry>[];
   /** How many lines there are in the time range. Gaps are never counted. */
   readonly inTime: number;
   /** How many of them contain the text. */
@@ -80,10 +87,11 @@ export interface ChosenLines {
 
 export function chooseLines(
   entries: readonly LogEntry[],
-  { from, to, text, focus, most, before = 0 }: LogChoice,
+  { from, to, text, focus, most, before = 0, breaks = [], nameNodes }: LogChoice,
 ): ChosenLines {
   const wanted = typeof text === 'string' ? new RegExp(text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i') : text;
-  const matches = (entry: LogEntry): boolean => entry.kind !== 'gap' && wanted.test(entry.text);
+  const matches = ({ kind, text: line }: LogEntry): boolean =>
+    kind !== 'gap' && (wanted.test(line) || wanted.test(nameNodes?.(line).join('') ?? line));
   const visible = entries.filter(({ time, until }) => time <= to && until >= from);
   const found = visible.filter(entry => entry.kind === 'gap' || matches(entry));
   const matching = found.filter(({ kind }) => kind !== 'gap').length;
@@ -101,7 +109,7 @@ export function chooseLines(
           .filter(({ until }) => until < from);
   return {
     elsewhere: all.length - matching,
-    shown: aroundFocus([...earlier, ...found], { most, isBefore: ({ time }) => time < focus }),
+    shown: aroundFocus(foldRepeats([...earlier, ...found], breaks), { most, isBefore: ({ time }) => time < focus }),
     inTime: visible.filter(({ kind }) => kind !== 'gap').length,
     matching,
     nearest: matching > 0 ? null : all.reduce<LogEntry | null>(nearer, null),
