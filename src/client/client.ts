@@ -7,6 +7,7 @@
 import { AssertionError } from '../base/assert.ts';
 import type { CodedError, OperationErrorCode } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
+import type { Tap } from '../history/record/exchange-log.ts';
 import { misconfigurationIn } from './misconfiguration.ts';
 import type { RequestIdentity } from './request-identity.ts';
 
@@ -22,6 +23,8 @@ export interface InvokeContext {
   readonly request?: RequestIdentity | undefined;
   /** Where such an operation is retried after an unknown outcome. @default nowhere */
   readonly retryAt?: 'any-node' | 'same-node' | undefined;
+  /** Takes the raw requests and responses, which the report shows for the operations of a finding. */
+  readonly tap?: Tap | undefined;
   /** Awaits the start of a client program, while the deadline stands still. The start must have a deadline of its own. */
   untimed?<T>(start: Promise<T>): Promise<T>;
 }

@@ -102,6 +102,7 @@ function requireReady(line: string): void {
 interface OpenOperation {
   readonly id: number;
   readonly end: (completion: Completion) => void;
+  readonly onLine: ((line: string) => void) | undefined;
 }
 
 class CommandClient implements Client {
@@ -136,9 +137,9 @@ class CommandClient implements Client {
     if (this.over !== null) throw new CodedFailure({ error: `not sent: ${this.over}`, errorCode: 'client-ended' });
     const id = ++this.serial;
     return await new Promise<Completion>(end => {
-      this.open = { id, end };
       this.heard = null;
       this.asked = JSON.stringify({ type: 'invoke', id, f, key, value, request: context?.request });
+      this.open = { id, end, onLine: context?.tap?.sent(this.asked) };
       this.pipe.write(this.asked);
     });
   }
@@ -170,6 +171,7 @@ class CommandClient implements Client {
     const contradicts =
       this.open === null && line.trim() !== this.heard && typeof answerTo(this.serial, line) !== 'string';
     this.heard = line.trim();
+    this.open?.onLine?.(this.heard);
     const answer = this.open === null ? 'no request was pending' : answerTo(this.open.id, line);
     if (typeof answer === 'string') {
       const reason = noAnswer(showValue(hide(line).trim(), longestLine), answer);

@@ -11,6 +11,7 @@
  * about the server; only an answer does.
  */
 import { isIPv6, type Socket } from 'node:net';
+import type { Tap } from '../history/record/exchange-log.ts';
 import { couldNotConnect } from './client.ts';
 import { type EncodedRequest, encodeRequest, type HttpRequest } from './http-wire/request.ts';
 import { type HttpAnswer, ResponseReader } from './http-wire/response.ts';
@@ -67,15 +68,15 @@ export class HttpConnection implements AsyncDisposable {
   }
 
   /** Rejects with a `DefiniteError` when the request was not sent. Requests take turns. Does not follow redirects. */
-  async exchange(request: HttpRequest, signal?: AbortSignal): Promise<HttpAnswer> {
+  async exchange(request: HttpRequest, signal?: AbortSignal, tap?: Tap): Promise<HttpAnswer> {
     const encoded = encodeRequest(request, this.headers);
     while (this.current) await this.current.catch(() => undefined);
     const abort = (): void => this.drop(signal?.reason);
     signal?.addEventListener('abort', abort);
     try {
       this.current = this.socket?.writable
-        ? this.send(encoded, signal)
-        : this.open(signal).then(() => this.send(encoded, signal), couldNotConnect);
+        ? this.send(encoded, signal, tap)
+        : this.open(signal).then(() => this.send(encoded, signal, tap), couldNotConnect);
       return await this.current;
     } finally {
       this.current = null;
@@ -93,11 +94,12 @@ export class HttpConnection implements AsyncDisposable {
     this.drop();
   }
 
-  private send(request: EncodedRequest, signal?: AbortSignal): Promise<HttpAnswer> {
+  private send(request: EncodedRequest, signal?: AbortSignal, tap?: Tap): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       const socket = this.socket ?? couldNotConnect(closedError());
-      this.pending = { reader: new ResponseReader(request), isLast: request.isLast, resolve, reject };
+      const reader = new ResponseReader(request, tap?.sent(request.bytes));
+      this.pending = { reader, isLast: request.isLast, resolve, reject };
       // Sent in one piece, so that a paused server has received all of the request or nothing.
       socket.ref().write(request.bytes);
     });

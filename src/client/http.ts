@@ -13,6 +13,7 @@ import { mapValues } from '../base/json-object.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { cut } from '../base/text.ts';
 import type { Completion, Invocation } from '../history/event.ts';
+import type { Tap } from '../history/record/exchange-log.ts';
 import { type Client, DefiniteError, type Transcript, withoutEffect } from './client.ts';
 import { grpcConnection } from './grpc/grpc.ts';
 import type { GrpcSpec } from './grpc/spec.ts';
@@ -94,7 +95,7 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
   let last: Answering | null = null;
   const sender = { carryOut, isIdentified: hasIdentity([spec.headers, spec.functions]) };
 
-  async function carryOut(step: HttpStep, { f, parts, onlyReads, signal }: StepContext): Promise<Ended> {
+  async function carryOut(step: HttpStep, { f, parts, onlyReads, signal, tap }: StepContext): Promise<Ended> {
     last = null;
     const request = requestFor(step, spec, parts);
     const outcomes = outcomesFor(step.outcomes, parts);
@@ -109,9 +110,9 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
       redirected: options.redirected,
       interpret: received => completionOf(outcomes, f, received, { empty: options.empty, keep }),
       async send(sent, endpoint) {
-        if (!endpoint) return (answering.answer = await connection.exchange(sent, signal));
+        if (!endpoint) return (answering.answer = await connection.exchange(sent, signal, tap));
         await using other = new HttpConnection({ ...secured, endpoint, tls: tlsAt(endpoint, tls) });
-        return (answering.answer = await other.exchange(sent, signal));
+        return (answering.answer = await other.exchange(sent, signal, tap));
       },
     });
     const goesOn = completion.type === 'ok' && completion.value === undefined;
@@ -120,15 +121,16 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
   }
 
   return {
-    async invoke(invocation, { signal, request }) {
+    async invoke(invocation, { signal, request, tap }) {
       const { f } = invocation;
       const declared = declaredFor(invocation, spec);
       const parts = { ...literalParts, ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
-      const { completion, isMissing } = await carryOutAll(sender, declared.steps, { f, parts, signal, request });
+      const operation = { f, parts, signal, request, tap };
+      const { completion, isMissing } = await carryOutAll(sender, declared.steps, operation);
       if (f === 'scan') return asScanned(completion, invocation.key, askedBy(declared.steps));
       const create = isMissing && (f === 'write' || f === 'put') && spec.functions['create'];
       if (!create) return declared.steps === spec.functions['create'] ? asCreated(completion) : completion;
-      const created = (await carryOutAll(sender, create, { f, parts, signal })).completion;
+      const created = (await carryOutAll(sender, create, { f, parts, signal, tap })).completion;
       // Another client created the key first. Only a cas is refused; a write just fails.
       const { value: _, ...plain } = created;
       return created.type === 'fail' ? plain : asCreated(created);
@@ -148,7 +150,7 @@ async function carryOutAll(
   steps: readonly HttpStep[],
   operation: Omit<StepContext, 'onlyReads'>,
 ): Promise<Ended> {
-  const { f, signal, request } = operation;
+  const { f, signal, request, tap } = operation;
   let captured: Parts = {};
   let mayHaveChanged = false;
   for (const step of steps) {
@@ -164,7 +166,7 @@ async function carryOutAll(
       ...(isIdentified && identityParts(write ? request : undefined)),
     };
     mayHaveChanged ||= !onlyReads;
-    const ending = carryOut(step, { f, parts, onlyReads, signal });
+    const ending = carryOut(step, { f, parts, onlyReads, signal, tap });
     const certain = mayHaveChanged ? ending : withoutEffect(ending);
     const ended = await certain.catch((error: unknown) => {
       throw isUntouched ? error : withEffect(error);
@@ -231,6 +233,7 @@ interface StepContext {
   readonly onlyReads: boolean;
   readonly signal: AbortSignal;
   readonly request?: RequestIdentity | undefined;
+  readonly tap: Tap | undefined;
 }
 
 interface Ended {

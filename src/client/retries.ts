@@ -113,6 +113,7 @@ function withIdentity(given: InvokeContext, request: RequestIdentity): InvokeCon
   return {
     request,
     retryAt: given.retryAt,
+    tap: given.tap,
     get signal() {
       return given.signal;
     },

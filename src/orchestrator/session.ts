@@ -5,6 +5,7 @@
 import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
 import { policyOf } from '../config/policy.ts';
 import type { HistoryEvent } from '../history/event.ts';
+import { ExchangeLog } from '../history/record/exchange-log.ts';
 import type { Origin } from '../journal/execution.ts';
 import { WorkMeter } from '../run/work-meter.ts';
 import { defaultPolicy, type Policy } from '../verdict/policy.ts';
@@ -23,6 +24,7 @@ import { kindsIn } from './bugs/faults.ts';
 import type { CrashControl } from './crash-control.ts';
 import type { Episode } from './episode-watch.ts';
 import { EvidenceKeeper } from './evidence/evidence.ts';
+import { saveExchanges } from './evidence/exchanges.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
 import { savePast } from './pool/past.ts';
 import { recoverEarlierRuns } from './recovery/recovery.ts';
@@ -143,7 +145,10 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const survives: RunOptions['survives'] = fingerprint => isUnavoidableCrash(policy, fingerprint);
     const excusedSplits = planned.isPatient ? 0 : excusedDivergence(policy, kindsIn(planned.plan));
     const workMeter = planned.isExploratory ? new WorkMeter() : undefined;
-    recorded = await supervision.recorded(run({ ...supervision.options, survives, excusedSplits, workMeter }));
+    const exchanges = new ExchangeLog();
+    recorded = await supervision.recorded(
+      run({ ...supervision.options, survives, excusedSplits, workMeter, exchanges }),
+    );
     evidence.endRecording();
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
@@ -161,6 +166,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     options.onProgress?.('writing the report');
     const trace = await traceOf({ ...ended, ...judged, decision }, options);
     const isBrief = options.keep === 'failures' && decision.isClean;
+    if (!isBrief) saveExchanges(exchanges, { ...options, ...judged, plan: planned.plan, directory });
     const reportError = await writeReport(directory, judged, { isBrief, isAlone: options.isAlone?.() ?? true });
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;

@@ -66,6 +66,8 @@ export interface ReportData extends Pick<History, 'header' | 'truncated' | 'note
     readonly environment: RuntimeEnvironment | null;
   } | null;
   readonly logs: readonly NodeLogText[];
+  /** For operations that findings cite. Omitted if the run has saved none. */
+  readonly exchanges?: readonly ShownOperation[] | undefined;
   /** When the nodes ran, and what they used. */
   readonly usage?: readonly NodeUsage[];
   /** Milliseconds since 1970 at time zero. Omitted for a history that was judged without its run. */
@@ -96,6 +98,26 @@ export interface ReportFault {
   readonly endTime: Nanos | null;
   /** What the clients noticed. */
   readonly effect: FaultEffect | null;
+}
+
+/** The raw requests and responses of an operation, as in `exchanges.json`. */
+export interface ShownOperation {
+  readonly id: number;
+  readonly exchanges: readonly ShownExchange[];
+  /** How many are missing before the last. */
+  readonly omitted: number;
+}
+
+export interface ShownExchange {
+  readonly request: ShownMessage;
+  readonly response: ShownMessage | null;
+}
+
+export interface ShownMessage {
+  /** Redacted, with binary data as `\xff`. */
+  readonly text: string;
+  /** Set if the text is only the start of the message. */
+  readonly wholeBytes?: number;
 }
 
 export interface NodeLogText {

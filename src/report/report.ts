@@ -18,7 +18,10 @@ import { reportOperations } from './operations.ts';
 import { noMessages } from './run-report/messages.ts';
 
 export interface ReportSource
-  extends Pick<ReportData, 'title' | 'results' | 'diagnosis' | 'verdict' | 'reproduce' | 'usage' | 'zeroMs'> {
+  extends Pick<
+    ReportData,
+    'title' | 'results' | 'diagnosis' | 'verdict' | 'reproduce' | 'usage' | 'zeroMs' | 'exchanges'
+  > {
   readonly history: History;
   /** What the run was meant to do. @default not known */
   readonly expectation?: Expectation;
@@ -61,6 +64,7 @@ export function historyReport(source: ReportSource): Report {
     staleness: stalenessOf(history),
     run,
     logs,
+    ...(source.exchanges && { exchanges: source.exchanges }),
     ...(source.usage && { usage: source.usage }),
     ...(source.zeroMs !== undefined && { zeroMs: source.zeroMs }),
     reproduce,

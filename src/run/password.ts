@@ -11,7 +11,7 @@ import type { Plan } from './plan.ts';
 /** In a description with secrets: a dollar sign, or the name of a secret. */
 const marks = /\$\$|\$\{[^}]*\}/g;
 
-const credentialHeader = /authorization$|cookie|token|(api|access|auth)[-_]?key|secret|password/i;
+export const credentialHeader = /authorization$|cookie|token|(api|access|auth)[-_]?key|secret|password/i;
 
 /** With the variables that stand for them, and the longest first, because one may contain another. */
 export function literalCredentials({ described, secrets }: DescribedChoice): readonly Secret[] {

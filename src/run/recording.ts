@@ -40,6 +40,7 @@ export function startRecording(options: RunOptions): Recording & AsyncDisposable
     clock: options.clock,
     header: headerOf(options),
     onLines: options.onLines,
+    exchanges: options.exchanges,
     onEvent(event) {
       hits.see(event);
       exits.see(event);

@@ -96,6 +96,8 @@ export function runDirectory(path: string) {
     environment: join(path, 'environment.json'),
     /** The messages between the nodes, where the harness is their network. */
     messages: join(path, 'messages.jsonl'),
+    /** The raw requests and responses of the operations that findings cite. */
+    exchanges: join(path, 'exchanges.json'),
     /** The page for people. */
     report: join(path, 'report.html'),
     /** The same facts as Markdown. */

@@ -2,6 +2,7 @@
 import type { Guarantee } from '../base/claims.ts';
 import type { Clock } from '../base/time.ts';
 import type { HistoryEvent } from '../history/event.ts';
+import type { ExchangeLog } from '../history/record/exchange-log.ts';
 import type { OpenSystem } from '../system/system.ts';
 import type { EarlierData } from './mix/earlier-data.ts';
 import type { Participant } from './mix/barrier.ts';
@@ -37,6 +38,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'>, Partial<Pick<P
   readonly brokenBefore?: readonly Guarantee[];
   /** Set for the episodes of an audit. */
   readonly workMeter?: WorkMeter | undefined;
+  /** Gets the raw requests and responses. @default they are not kept */
+  readonly exchanges?: ExchangeLog;
   /** Called when the system has started in time. */
   readonly onOpened?: (open: OpenSystem) => void;
   /** Called with every event that was recorded, for live progress. */

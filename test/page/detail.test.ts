@@ -121,3 +121,24 @@ test('a long value is shown in full, and does not make the page wider', async ()
   expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth)).toBe(true);
   expect((await page.locator('.operation-dock .words').boundingBox())?.height).toBeLessThan(100);
 });
+
+test('shows the requests and responses of an operation as text, and says what is missing', async () => {
+  const report = reportOfStory(staleRead);
+  const request = { text: 'GET /x' };
+  const response = { text: '<img src=x onerror=alert(1)></script>\u202e', wholeBytes: 5000 };
+  const own = [
+    { request, response: null },
+    { request, response },
+  ];
+  const data = { ...report.data, exchanges: [{ id: 3, exchanges: own, omitted: 2 }] };
+  await using opened = await openReport({ ...report, data }, { hash: 'operation=3' });
+  const { page } = opened;
+  const texts = () => page.locator('.exchanges :is(p, figcaption, pre)').allTextContents();
+  expect(await texts()).toEqual([
+    ...['request', 'GET /x', 'no complete response', '… 2 requests omitted …', 'request', 'GET /x'],
+    ...['response: the start of 5,000 bytes', '<img src=x onerror=alert(1)></script>⟨U+202E⟩'],
+  ]);
+  await page.locator('.operation-dock').getByText('#2 read').first().click();
+  await settled(page);
+  expect(await texts()).toEqual(['No request was saved for this operation.']);
+});

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../src/base/random.ts';
+import { ExchangeLog, mostExchangeBytes } from '../../src/history/record/exchange-log.ts';
 import { EarlierData } from '../../src/run/mix/earlier-data.ts';
 
 const suffixes = ['1', '2', '3', '4'];
@@ -74,7 +75,7 @@ test('shaped registers are recalled with the value that a correct store holds, h
       recall(earlier, first);
       const client = await first.open.connect('n1', 1);
       const send = async writes => {
-        for (const each of writes) await client.invoke({ f: 'write', ...each });
+        for (const each of writes) await client.invoke({ f: 'write', ...each }, {});
       };
       await scheduler.waitFor(Promise.all([send(one), send(other)]));
       await scheduler.waitIdle();
@@ -88,4 +89,18 @@ test('shaped registers are recalled with the value that a correct store holds, h
     { numRuns: 300 },
   );
   expect(overwritten).toBeGreaterThan(0);
+});
+
+test('a copied write has the request of the earlier run, until later runs need the memory', async () => {
+  const [earlier, exchanges, later] = [new EarlierData(), new ExchangeLog(), new ExchangeLog()];
+  const first = stageWith(async (_, { tap }) => (tap.sent('PUT k'), { type: 'ok' }));
+  recall(earlier, { ...first, exchanges });
+  const client = await first.open.connect('n1', 1);
+  await client.invoke({ f: 'write', key: 'k', value: 1 }, { tap: exchanges.tapOf(5) });
+  const copy = later.tapOf(0);
+  const recorder = { ...first.recorder, tapOf: () => copy };
+  recall(earlier, { ...stageWith(), recorder, exchanges: { bytes: mostExchangeBytes } });
+  expect(copy.read().map(({ request: { start } }) => String(start))).toEqual(['PUT k']);
+  recall(earlier, { ...stageWith(), recorder });
+  expect([copy.read(), exchanges.bytes]).toEqual([[], 0]);
 });

@@ -8,6 +8,7 @@ import type * as Grpc from '@grpc/grpc-js';
 import { parseWithMarks } from '../../base/large-integers.ts';
 import { limits } from '../../base/limits.ts';
 import { orElse } from '../../base/or-else.ts';
+import type { Tap } from '../../history/record/exchange-log.ts';
 import { couldNotConnect, DefiniteError } from '../client.ts';
 import { driver } from '../driver.ts';
 import type { HttpAnswer, HttpOptions, HttpRequest } from '../http-connection.ts';
@@ -19,7 +20,7 @@ import { applicationCodes, grpcCode } from './status.ts';
 
 export interface GrpcConnection extends AsyncDisposable {
   /** Rejects with a `DefiniteError` when the request was not sent. */
-  exchange(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
+  exchange(request: HttpRequest, signal: AbortSignal, tap?: Tap): Promise<HttpAnswer>;
 }
 
 /** Rejects when it cannot connect. */
@@ -29,7 +30,7 @@ export async function grpcConnection(spec: GrpcSpec, options: HttpOptions): Prom
   const closed = new AbortController();
   let client = await openChannel(grpc, options);
   return {
-    async exchange({ path, headers, body }, deadline) {
+    async exchange({ path, headers, body }, deadline, tap) {
       const method = methods.find(each => each.path === path);
       if (!method) throw new DefiniteError(`the .proto files define no method ${path}`);
       const message = encodeMessage(method.request, parseWithMarks(body ?? '{}'));
@@ -41,12 +42,20 @@ export async function grpcConnection(spec: GrpcSpec, options: HttpOptions): Prom
         client = await openChannel(grpc, { ...options, signal }).catch(couldNotConnect);
       }
       deadline.throwIfAborted();
+      const respond = tap?.sent(headOf(path, metadata.getMap()) + (body ?? '{}'));
       // On the wire, a unary response is a stream of one message.
       const call = client.makeServerStreamRequest(path, unchanged, unchanged, message, metadata);
       const cancel = (): void => call.cancel();
       for (const signal of [deadline, closed.signal]) signal.addEventListener('abort', cancel);
       try {
-        return await answerTo(call, method);
+        const answer = await answerTo(call, method);
+        // A cancelled call gets a status from the driver.
+        if (!deadline.aborted && !closed.signal.aborted)
+          respond?.(
+            headOf(`status ${answer.status}${answer.mayBeLocal ? ', perhaps set by the driver' : ''}`, answer.headers),
+            answer.body,
+          );
+        return answer;
       } finally {
         for (const signal of [deadline, closed.signal]) signal.removeEventListener('abort', cancel);
       }
@@ -59,6 +68,12 @@ export async function grpcConnection(spec: GrpcSpec, options: HttpOptions): Prom
 }
 
 const unchanged = (bytes: Buffer): Buffer => bytes;
+
+/** Laid out as in HTTP. */
+function headOf(first: string, metadata: Readonly<Record<string, Grpc.MetadataValue | string[] | undefined>>): string {
+  const lines = Object.entries(metadata).map(([name, value = '']) => `${name}: ${value.toString('base64')}\n`);
+  return `${first}\n${lines.join('')}\n`;
+}
 
 function metadataOf(grpc: typeof Grpc, headers: HttpRequest['headers']): Grpc.Metadata {
   const metadata = new grpc.Metadata();

@@ -17,6 +17,9 @@ export interface HttpAnswer {
   readonly mayBeCut?: boolean;
 }
 
+/** Gets the head as it arrived, and the body without chunks and compression. */
+type OnResponse = (head: string, body: Buffer) => void;
+
 type Part = 'head' | 'body' | 'chunk-size' | 'chunk-end' | 'trailer' | 'done';
 
 /** More than a final read of a large set needs. A longer response is an error of the server. */
@@ -25,6 +28,7 @@ const nothing: Buffer = Buffer.alloc(0);
 
 export class ResponseReader {
   private readonly isHead: boolean;
+  private readonly onResponse: OnResponse | undefined;
   private readonly body: Buffer[] = [];
   private head: Head | null = null;
   private part: Part = 'head';
@@ -33,8 +37,9 @@ export class ResponseReader {
   private missingBytes = 0;
   private bodyBytes = 0;
 
-  constructor({ isHead }: { readonly isHead: boolean }) {
+  constructor({ isHead }: { readonly isHead: boolean }, onResponse?: OnResponse) {
     this.isHead = isHead;
+    this.onResponse = onResponse;
   }
 
   /** Whether the connection can carry another request. */
@@ -53,13 +58,13 @@ export class ResponseReader {
     }
     // A length that is too short would otherwise turn a part of the body into a value.
     if (!this.mayBeginHead()) throw malformed('it is longer than it declares');
-    return this.head && answerOf(this.head, this.body);
+    return this.head && answerOf(this.head, this.body, this.onResponse);
   }
 
   /** For a connection that the server has closed. Throws unless that is how the body ends. */
   end(): HttpAnswer {
     if (this.head?.framing !== 'close') throw this.brokenOff();
-    const answer = answerOf(this.head, this.body);
+    const answer = answerOf(this.head, this.body, this.onResponse);
     const isCompressed = this.head.codings.length > 0 && this.bodyBytes > 0;
     return isCompressed || isClosedJson(answer.body) ? answer : Object.assign(answer, { mayBeCut: true });
   }
@@ -129,9 +134,11 @@ function isClosedJson(body: string): boolean {
 }
 
 /** Most callers never read the headers, which take longer to decode than the body. */
-function answerOf(head: Head, pieces: readonly Buffer[]): HttpAnswer {
+function answerOf(head: Head, pieces: readonly Buffer[], onResponse: OnResponse | undefined): HttpAnswer {
   const bytes = pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces);
-  const body = String(decoded(bytes, head.codings));
+  const content = decoded(bytes, head.codings);
+  onResponse?.(`${head.text}\r\n\r\n`, content);
+  const body = String(content);
   const excess = jsonExcess(body);
   if (excess !== null) throw new Error(`the response ${excess}`);
   return {

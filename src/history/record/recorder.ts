@@ -41,6 +41,7 @@ import { jsonHindrance } from '../json/storable.ts';
 import type { LivenessRecord } from '../liveness.ts';
 import { ProcessLedger } from '../process-ledger.ts';
 import { completionEvent, encodeHeader, encodeTrailer, writeEvent } from './codec.ts';
+import type { Tap } from './exchange-log.ts';
 import { JsonBytes } from './json-bytes.ts';
 import { maximumProcess } from './members.ts';
 import { errorHindrance, keyHindrance, writeOrRefuse } from './unrecordable.ts';
@@ -54,6 +55,8 @@ export interface RecorderOptions {
   readonly onEvent?: (event: HistoryEvent) => void;
   /** Called with whole lines after they were written: the header and the events, but not the closing line. */
   readonly onLines?: ((lines: string) => void) | undefined;
+  /** Keeps the raw requests and responses, by the ids of their operations. */
+  readonly exchanges?: { tapOf(operation: number): Tap } | undefined;
 }
 
 /** Events are written after this time at the latest, */
@@ -130,6 +133,12 @@ export class Recorder implements AsyncDisposable {
       return { index, time: this.time(), process, type: 'invoke', f, key: hideIn(key), value: hideIn(value), node };
     };
     return this.count(writeOrRefuse(this.waiting, () => `the invocation of "${f}"`, make));
+  }
+
+  /** For the open operation of the process. */
+  tapOf(process: ProcessId): Tap | undefined {
+    const id = this.ledger.opened(process);
+    return typeof id === 'string' ? undefined : this.options.exchanges?.tapOf(id);
   }
 
   /** Must be called after the response has arrived. */

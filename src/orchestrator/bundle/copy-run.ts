@@ -32,7 +32,9 @@ export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean 
     const withoutKeys = privateKeyFilter();
     return line => scrubPrinted(withoutKeys(line));
   };
-  for (const file of [from.verdict, from.policy, from.cases, from.host, from.environment].filter(isFile))
+  for (const file of [from.verdict, from.policy, from.cases, from.host, from.environment, from.exchanges].filter(
+    isFile,
+  ))
     writeFileSync(places(basename(file)).target, inJson(scrubPrinted)(readFileSync(file, 'utf8')));
   const logs = ['nodes', 'clients'].flatMap(folder =>
     orElse(() => readdirSync(join(from.path, folder)), [])

@@ -32,6 +32,7 @@ import { encodeReport } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { historyReport } from '../report.ts';
 import { readOutcome } from '../../journal/directories/read-outcome.ts';
+import { readExchanges } from './exchanges.ts';
 import { readMessages } from './messages.ts';
 import { momentsOf } from './logs/choose-blocks.ts';
 import { readNodeLogs } from './node-logs.ts';
@@ -120,6 +121,7 @@ export function runReport(run: RecordedRun, planPath: string): Report {
       environment: existsSync(directory.environment) ? (readFacts(directory.environment) as RuntimeEnvironment) : null,
     },
     logs,
+    exchanges: readExchanges(directory.exchanges),
     usage: logs.flatMap(({ node }) => readUsage(directory.logs, { node, zeroMs, end: history.duration }) ?? []),
     ...(Number.isFinite(zeroMs) && { zeroMs }),
     messages,

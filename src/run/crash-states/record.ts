@@ -30,7 +30,7 @@ export interface Unrecorded {
 const lookEveryMs = 500;
 
 export async function record(options: RunOptions): Promise<CrashRecording | Unrecorded> {
-  const { mix: _mix, onLines: _onLines, ...shared } = options;
+  const { mix: _mix, onLines: _onLines, exchanges: _exchanges, ...shared } = options;
   const events: HistoryEvent[] = [];
   using folder = uniqueFolder(join(options.directory.path, 'recording-'));
   const own = { ...shared, directory: runDirectory(folder.path), onEvent: (event: HistoryEvent) => events.push(event) };

@@ -28,6 +28,7 @@ import { OperationContext } from './operation-context.ts';
 export interface OperationRecorder {
   invoke(draft: Invocation & { readonly process: ProcessId; readonly node: NodeName | null }): InvokeEvent;
   complete(process: ProcessId, completion: Completion): CompletionEvent;
+  tapOf?(process: ProcessId): InvokeContext['tap'];
 }
 
 export interface InterpreterOptions extends ConnectionOptions {
@@ -228,6 +229,7 @@ class Interpretation {
     if (this.options.isFinal)
       context.final = { onProgress: () => void (operation.deadline = clock.now() + operationTimeoutMs * nanosPerMs) };
     context.retryAt = this.options.retryAt;
+    context.tap = recorder.tapOf?.(process);
     if (this.options.clientIsProgram) context.untimed = start => this.untimed(operation, start);
     thread.operation = operation;
     this.inFlight++;

@@ -9,6 +9,7 @@ import type { InvokeContext } from '../../client/client.ts';
 export class OperationContext implements InvokeContext {
   final: InvokeContext['final'];
   retryAt: InvokeContext['retryAt'];
+  tap: InvokeContext['tap'];
   untimed?: NonNullable<InvokeContext['untimed']>;
   private controller: AbortController | null = null;
   private reason: Error | null = null;

@@ -11,6 +11,7 @@ import { countOf } from '../../base/text.ts';
 import { awaitClient, type Client, withInvoke } from '../../client/client.ts';
 import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import type { Invocation } from '../../history/event.ts';
+import { type ExchangeLog, mostExchangeBytes, type Tap } from '../../history/record/exchange-log.ts';
 import type { OpenSystem } from '../../system/system.ts';
 import { failedToConnect } from '../interpreter/connection.ts';
 import type { Stage } from '../stage.ts';
@@ -27,10 +28,11 @@ interface Written {
   readonly workload: string;
   readonly bare: Connect;
   readonly wrapped: Connect;
+  readonly exchanges: ExchangeLog | undefined;
   /** The same clients, whose writes update `keys`. */
   readonly watch: (connect: Connect) => Connect;
   /** Null for a key whose value is not certain, because its last write was not acknowledged, or another may have won. */
-  readonly keys: Map<Key, { readonly node: NodeName; readonly value: unknown } | null>;
+  readonly keys: Map<Key, { readonly node: NodeName; readonly value: unknown; readonly tap: Tap | undefined } | null>;
 }
 
 export interface Recalled {
@@ -59,7 +61,14 @@ export class EarlierData {
    * earlier run, whose writes are recorded as those of `process`.
    */
   recall(
-    { open, plan, workload, recorder, random }: Stage & { readonly random: Random },
+    {
+      open,
+      plan,
+      workload,
+      recorder,
+      random,
+      exchanges,
+    }: Stage & { readonly random: Random; readonly exchanges?: ExchangeLog },
     process: ProcessId,
     { bare, wrap }: Clients,
   ): Recalled | null {
@@ -67,8 +76,15 @@ export class EarlierData {
     if (!shape && (!workload.inventory || plan.shape)) return null;
     const earlier = this.runs.filter(run => run.workload === workload.name);
     const wrapped = open.connect.bind(open);
-    const own = { workload: workload.name, bare, wrapped, ...remembering({ isShaped: shape !== undefined }) };
+    const own = {
+      workload: workload.name,
+      bare,
+      wrapped,
+      exchanges,
+      ...remembering({ isShaped: shape !== undefined }),
+    };
     const connectOwn = own.watch(wrapped);
+    this.limitExchanges();
     this.runs.push(own);
     open.connect = connectOwn;
     if (earlier.length === 0) return null;
@@ -89,12 +105,23 @@ export class EarlierData {
       withEarlierKeys(await connectOwn(node, id), { keys, clientIsProgram, connect: () => connectEarlier(node, id) });
     recorder.phase('warmup');
     const writes = sample.map(({ name, node, value }) => ({ f: 'write', key: name, value, node, process }));
-    for (const write of writes) {
+    for (const [at, write] of writes.entries()) {
       recorder.invoke(write);
+      const original = sample[at]?.tap;
+      if (original) recorder.tapOf(process)?.borrow(original);
       recorder.complete(process, { type: 'ok' });
     }
     const copied = `the writes of ${countOf(writes.length, 'key')} named earlier-* are copied from an earlier run on this cluster`;
     return { writes, note: `${copied}; any fault since then may have lost them` };
+  }
+
+  /** The earlier runs share the budget of one, and the latest come first. */
+  private limitExchanges(): void {
+    let bytes = 0;
+    for (const { exchanges } of this.runs.toReversed()) {
+      bytes += exchanges?.bytes ?? 0;
+      if (bytes > mostExchangeBytes) exchanges?.clear();
+    }
   }
 }
 
@@ -118,7 +145,8 @@ function remembering({ isShaped }: { readonly isShaped: boolean }): Pick<Written
         if (isShaped ? keys.get(key) === null : keys.has(key)) doubtful.add(key);
         keys.set(key, null);
         const completion = await client.invoke(invocation, context);
-        if (f === 'write' && completion.type === 'ok' && !doubtful.has(key)) keys.set(key, { node, value });
+        if (f === 'write' && completion.type === 'ok' && !doubtful.has(key))
+          keys.set(key, { node, value, tap: context.tap });
         return completion;
       });
     },

@@ -111,7 +111,7 @@ export class WaitingReads implements WaitingClients, AsyncDisposable {
     const call = { process, invocation, sent: false, ended: false };
     const limit = { clock, deadlineMs: plan.operationTimeoutMs + undoMs, what: 'timeout' };
     const completion = await withDeadline(limit, (signal, untimed) =>
-      connection.carryOut(Object.assign(call, { context: { signal, untimed } })),
+      connection.carryOut(Object.assign(call, { context: { signal, untimed, tap: recorder.tapOf(process) } })),
     ).catch((error: unknown): Completion => {
       if (!(error instanceof DeadlineError)) throw error;
       call.ended = true;

@@ -108,7 +108,7 @@ export class Asker implements AsyncDisposable {
   }
 
   private async carryOut(asking: Asking, invocation: Invocation, signal: AbortSignal) {
-    const { clock, operationTimeoutMs } = this.options;
+    const { clock, operationTimeoutMs, recorder } = this.options;
     try {
       asking.client ??= await this.noteStart(asking, this.connect(asking.node, asking.process));
     } catch (error) {
@@ -120,7 +120,7 @@ export class Asker implements AsyncDisposable {
     try {
       const completion = await withDeadline(answering, async (stop, outsideDeadline) => {
         const untimed: Untimed = start => outsideDeadline(this.noteStart(asking, start));
-        return await client.invoke(invocation, { signal: stop, untimed });
+        return await client.invoke(invocation, { signal: stop, untimed, tap: recorder?.tapOf?.(asking.process) });
       });
       return { completion: understood(completion), isLate: false };
     } catch (error) {

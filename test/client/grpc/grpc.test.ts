@@ -11,6 +11,7 @@ import { httpClient } from '../../../src/client/http.ts';
 import { grpcClientOf } from '../../../src/config/described/grpc-client.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';
 import { fieldOf } from '../../../src/config/yaml/field.ts';
+import { ExchangeLog } from '../../../src/history/record/exchange-log.ts';
 import { complaint } from '../../config/complaint.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 
@@ -42,7 +43,7 @@ async function connected(functions: string, respond: (call, server: Server) => v
     const { error: _, ...completion } = await client.invoke({ f, key: 3, value }, { signal }).catch(completionOfError);
     return completion;
   };
-  return { ask, heard };
+  return { ask, heard, client };
 }
 
 const reply =
@@ -169,4 +170,14 @@ test.each([
 
 test.each(['gone.proto', 'grpc.test.ts'])('rejects proto: %s', file => {
   expect(complaint(() => specOf('', file))).toMatch(/^INVALID_PROTO/);
+});
+
+test('reports the method, the status and both messages as JSON', async () => {
+  const { client } = await connected(store, reply({ value: 8 }));
+  const tap = new ExchangeLog().tapOf(0);
+  await client.invoke({ f: 'write', key: 3, value: 7 }, { signal: new AbortController().signal, tap });
+  expect(tap.read().flatMap(({ request, response }) => [String(request.start), String(response?.start)])).toEqual([
+    '/test.v1.Store/Call\n\n{"value":7}',
+    expect.stringMatching(/^status 0\n.*\n\n\{.*"value":8/s),
+  ]);
 });

@@ -6,6 +6,7 @@ import { button, element, fill } from '../../parts/dom.ts';
 import { selectedOperation, selectOperation } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
 import { operationFacts, operationHead } from './card.ts';
+import { operationExchanges } from './exchanges.ts';
 
 /** Adds the card to the body of the page, and therefore returns no panel. */
 export function detail(context: Context): null {
@@ -14,6 +15,12 @@ export function detail(context: Context): null {
   // Only the heading is a live region: reading out all facts would take too long.
   const head = element('div', { class: 'head', 'aria-live': 'polite' });
   const facts = element('div', { class: 'facts', id: 'operation-facts' });
+  const raw = element('div', {
+    class: 'exchanges',
+    tabindex: 0,
+    role: 'group',
+    'aria-label': 'requests and responses',
+  });
   const link = element('a', { title: 'a link to this page with this operation selected' }, 'link');
   const length = button('', () => setLength(!facts.hidden), { 'aria-controls': 'operation-facts' });
   const showInLanes = (): void => {
@@ -32,9 +39,11 @@ export function detail(context: Context): null {
     { id: 'operation', class: 'operation-dock', 'aria-label': 'the selected operation' },
     element('div', { class: 'line' }, head, element('div', { class: 'buttons screen-only' }, ...buttons)),
     facts,
+    raw,
   );
   const setLength = (isShort: boolean): void => {
     facts.hidden = isShort;
+    raw.hidden = isShort;
     length.textContent = isShort ? 'more' : 'less';
     length.setAttribute('aria-expanded', String(!isShort));
   };
@@ -43,7 +52,9 @@ export function detail(context: Context): null {
     dock.hidden = id === null;
     fill(head, ...(id === null ? [] : operationHead(context, id)));
     fill(facts, ...(id === null ? [] : operationFacts(context, id)));
+    fill(raw, ...(id === null ? [] : operationExchanges(report, id)));
     facts.scrollTop = 0;
+    raw.scrollTop = 0;
   });
   const updateLink = (): void => link.setAttribute('href', state.link({ at: 'lanes' }));
   state.subscribe(updateLink);

@@ -1,0 +1,111 @@
+/** Saves the requests and responses of the operations that findings cite, as redacted text. */
+import { formatVersion } from '../../base/format-version.ts';
+import { reasonOf } from '../../base/host-error.ts';
+import { replaced, searchFor } from '../../base/secrets/search.ts';
+import type { Judgement } from '../../check-runner/judging.ts';
+import type { Case } from '../../diagnosis/finding.ts';
+import { type ExchangeLog, keptBytes, type RawExchange, type RawMessage } from '../../history/record/exchange-log.ts';
+import type { ShownExchange, ShownMessage, ShownOperation } from '../../report/data.ts';
+import { credentialHeader } from '../../run/password.ts';
+import type { Plan } from '../../run/plan.ts';
+import { type RunDirectory, writeJson } from '../../run/run-directory.ts';
+import { withoutPrintedSecrets } from './literal-secrets.ts';
+import { redactorFor } from './redaction.ts';
+
+interface Saving {
+  readonly plan: Plan;
+  readonly directory: RunDirectory;
+  readonly judgement: Pick<Judgement, 'diagnosis' | 'operations'>;
+  readonly onNotice?: ((sentence: string) => void) | undefined;
+}
+
+type Redact = (text: string) => string;
+
+const mostOperations = 200;
+const mostPerOperation = 6;
+/** No further operation is added to a file of this size. */
+const enoughCharacters = 512 * 1024;
+
+/** Never throws, because missing evidence must not change a verdict. */
+export function saveExchanges(log: ExchangeLog, saving: Saving): void {
+  if (log.bytes === 0 || saving.judgement.operations.length === 0) return;
+  try {
+    writeJson(saving.directory.exchanges, { version: formatVersion, operations: shownOperations(log, saving) });
+  } catch (error) {
+    saving.onNotice?.(`the requests and responses could not be saved: ${reasonOf(error)}`);
+  }
+}
+
+function shownOperations(log: ExchangeLog, { plan, judgement }: Saving): readonly ShownOperation[] {
+  const { diagnosis, operations: cited } = judgement;
+  const cases = [...diagnosis.findings.map(each => each.cases[0]), ...diagnosis.findings.flatMap(each => each.cases)];
+  const ids = new Set([...cases.flatMap(linkedIn), ...cited.map(({ id }) => id)]);
+  const redact = redactorFor(plan);
+  const operations: ShownOperation[] = [];
+  let characters = 0;
+  for (const id of [...ids].slice(0, mostOperations)) {
+    const all = log.tapOf(id).read();
+    // The last response decides the outcome.
+    const kept = all.filter((_, at) => at < mostPerOperation - 1 || at === all.length - 1);
+    const exchanges = kept.map(each => shownExchange(each, redact));
+    operations.push({ id, exchanges, omitted: all.length - kept.length });
+    characters += JSON.stringify(exchanges).length;
+    if (characters > enoughCharacters) break;
+  }
+  return operations;
+}
+
+/** The report also links to the operations that only the sentences mention, such as the last read that saw a value. */
+function linkedIn({ operations, sentences }: Case): readonly number[] {
+  const mentioned = sentences.join('\n').match(/(?<=(?<!fault )#)\d+/g) ?? [];
+  return [...operations.map(({ id }) => id), ...mentioned.map(Number)];
+}
+
+/** Exported for tests. */
+export function shownExchange({ request, response }: RawExchange, redactKnown: Redact): ShownExchange {
+  const withoutHeaders = headerRedactor([request, response ?? []].flat().map(textOf).join('\n'));
+  const redact: Redact = text => withoutPrintedSecrets(withoutHeaders(redactKnown(text)));
+  return { request: shownMessage(request, redact), response: response ? shownMessage(response, redact) : null };
+}
+
+const header = /^([\w-]+): *(.*)/gm;
+
+/** Redacts the headers that have credentials. A body may repeat these, as after a login. */
+function headerRedactor(exchange: string): Redact {
+  const words = [...exchange.matchAll(header)].flatMap(([, name = '', value = '']) =>
+    credentialHeader.test(name) ? (value.match(/[^\s;,="]{8,}/g) ?? []) : [],
+  );
+  const search = searchFor([...new Set(words)].map(value => ({ name: 'CREDENTIAL', value })));
+  const blank = (line: string, name: string): string =>
+    credentialHeader.test(name) ? `${name}: \${CREDENTIAL}` : line;
+  return text => replaced(text.replace(header, blank), search);
+}
+
+/** A secret that the cut has divided is not recognised. What is left of it fits in here, even if it is percent-encoded. */
+const marginBytes = keptBytes / 2;
+
+function shownMessage(message: RawMessage, redact: Redact): ShownMessage {
+  const whole = redact(textOf(message));
+  const isCut = message.size > message.start.length;
+  // The last word goes too, because a bundle looks for further secrets, which must not be divided either.
+  const text = isCut ? String(Buffer.from(whole).subarray(0, -marginBytes)).replace(/[^\s"&]{0,128}$/, '') : whole;
+  const readable = text.replaceAll('\r\n', '\n').replace(/[^\t\n -~\x80-\uffff]/g, escaped);
+  return { text: readable, ...(isCut && { wholeBytes: message.size }) };
+}
+
+/** In Latin-1: the bytes of one character in UTF-8, or else a single byte that is not ASCII. */
+const beyondAscii = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
+
+/** Text between binary data stays text, so that the secrets in it are found. */
+function textOf({ start }: RawMessage): string {
+  return Buffer.from(start)
+    .toString('latin1')
+    .replace(beyondAscii, bytes => {
+      const character = Buffer.from(bytes, 'latin1').toString();
+      return character.includes('\ufffd') ? bytes.replace(/./gs, escaped) : character;
+    });
+}
+
+function escaped(byte: string): string {
+  return `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
+}
