@@ -5,7 +5,6 @@
  * How it can mislead: a history does not say which nodes hold a key, so a loss of all its copies on some of the nodes is not noticed.
  */
 import { enumerate } from '../base/text.ts';
-import { moment } from '../checker/anomalies/words.ts';
 import { actualKind, nameFault } from '../history/event.ts';
 import type { FaultWindow, History } from '../history/history.ts';
 import type { Case } from './finding.ts';
@@ -26,10 +25,10 @@ export function withAllDown(history: History, found: Case): Case {
     ({ last, faults }) => last.begin < firstBad.return && faults.every(each => downUntil(each) > lastGood.callTime),
   );
   if (!outage) return found;
-  const { last, faults } = outage;
+  const { faults } = outage;
   const names = enumerate(faults.map(({ fault }) => nameFault(fault)));
   const sentences = [
-    `All nodes were down at once at ${moment(last.beginTime, last.begin)}, in ${names}.`,
+    `All nodes were down at once during ${names}.`,
     'If the store need not keep its data through that, add an exception for durability to claims.',
   ];
   return {
