@@ -15,7 +15,10 @@ async function withKnown(bug: string) {
   const accept = async () => {
     using first = new Project();
     await first.gate(1, bug);
-    return (await first.accept('.ordeal', bug === 'tail' ? 3 : 1)).map(({ name, file }) => ({ name, text: readFileSync(file, 'utf8') }));
+    return (await first.accept('.ordeal', bug === 'tail' ? 3 : 1)).map(({ name, file }) => ({
+      name,
+      text: readFileSync(file, 'utf8'),
+    }));
   };
   if (!accepted.has(bug)) accepted.set(bug, accept());
   const files = await accepted.get(bug);
