@@ -80,7 +80,7 @@ const samples: Record<string, [value: unknown, context?: object]> = {
 
 /** They choose a part of the work, or where and how it is shown. */
 const onlyFlags =
-  'profile case plan shard watch resume dry-run explain out commit nights quiet verbose json help-all'.split(' ');
+  'profile case plan until shard watch resume dry-run explain out commit nights quiet verbose json help-all'.split(' ');
 
 const commandOf = (name: CommandName): Command =>
   withOptions(new Command(name), name, { examples: () => '' }).exitOverride();

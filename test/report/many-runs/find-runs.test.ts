@@ -110,7 +110,8 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     'report.html': '',
   });
   const command = `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`;
-  const small = { size: '0 faults, 3 nodes, 6 clients, unlimited rate, 90s', rate: null, command };
+  const size = '0 faults, 3 nodes, 6 clients, unlimited rate, 90s';
+  const small = signature => ({ size, rate: null, command: `${command} --until ${signature}` });
   expect(rowOf(runDirectory(path))).toEqual({
     path,
     hasReport: true,
@@ -143,9 +144,9 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
         title: 'Stale reads',
         signature: 'stale-read:lin-kv',
         sentences: ['Old.'],
-        plan: small,
+        plan: small('stale-read:lin-kv'),
       },
-      { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv', plan: small },
+      { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv', plan: small('node-died:lin-kv') },
     ].map(each => expect.objectContaining(each)),
     decidedCheckers: ['availability', 'coverage', 'linearizable', 'convergence', 'run'],
   });
