@@ -19,6 +19,9 @@ import (
 
 var mutant = os.Getenv("MUTANT")
 
+// A second mistake, which accept.sh adds to a known one.
+var dropsWrites = os.Getenv("DROPS_WRITES") == "yes"
+
 // Replaced in tests.
 var now = time.Now
 

@@ -357,6 +357,7 @@ func (n *node) apply(e pb.Entry) {
 			a.status = 404
 		case c.Op == "cas" && old != c.From:
 			a.status = 409
+		case dropsWrites && e.Index%50 == 0: // acknowledged, but not stored
 		default:
 			n.state.Data[c.Key] = c.To
 		}
