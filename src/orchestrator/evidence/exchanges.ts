@@ -47,7 +47,7 @@ function shownOperations(log: ExchangeLog, { plan, judgement }: Saving): readonl
     const all = log.tapOf(id).read();
     // The last response decides the outcome.
     const kept = all.filter((_, at) => at < mostPerOperation - 1 || at === all.length - 1);
-    const exchanges = kept.map(each => shownExchange(each, redact));
+    const exchanges = kept.map(each => shownExchange(each, redact, all));
     operations.push({ id, exchanges, omitted: all.length - kept.length });
     characters += JSON.stringify(exchanges).length;
     if (characters > enoughCharacters) break;
@@ -61,9 +61,15 @@ function linkedIn({ operations, sentences }: Case): readonly number[] {
   return [...operations.map(({ id }) => id), ...mentioned.map(Number)];
 }
 
-/** Exported for tests. */
-export function shownExchange({ request, response }: RawExchange, redactKnown: Redact): ShownExchange {
-  const withoutHeaders = headerRedactor([request, response ?? []].flat().map(textOf).join('\n'));
+/** `steps` are all exchanges of its operation, because one may return the token that the next sends. Exported for tests. */
+export function shownExchange(
+  exchange: RawExchange,
+  redactKnown: Redact,
+  steps: readonly RawExchange[] = [exchange],
+): ShownExchange {
+  const { request, response } = exchange;
+  const messages = steps.flatMap(step => [step.request, step.response ?? []].flat());
+  const withoutHeaders = headerRedactor(messages.map(textOf).join('\n'));
   const redact: Redact = text => withoutPrintedSecrets(withoutHeaders(redactKnown(text)));
   return { request: shownMessage(request, redact), response: response ? shownMessage(response, redact) : null };
 }
