@@ -61,7 +61,7 @@ function bugPolicy(planned: PlannedRun): Pick<Policy, 'bugs' | 'replayOf' | 'ski
 function comparison(
   cause: MeasuredCause,
   { plan, faults, isExploratory }: PlannedRun,
-): Pick<Cause, 'repeats' | 'hasOtherLoad'> {
+): Pick<Cause, 'repeats' | 'hasOtherLoad' | 'hasFewSamples'> {
   const isAlike = cause.plan.workload === plan.workload && cause.plan.nodes === plan.nodes.length;
   const triggersIn = ({ schedule }: Timetable): number => {
     const own = schedule.filter(({ kind, parameters }) =>
@@ -72,7 +72,8 @@ function comparison(
   const repeats = triggersIn(plan) / triggersIn(cause.plan);
   return {
     ...(repeats > 1 && { repeats }),
-    ...((!isAlike || !hasKnownExtent(cause.rate) || isExploratory || plan.episode !== undefined) && {
+    ...(!hasKnownExtent(cause.rate) && { hasFewSamples: true }),
+    ...((!isAlike || isExploratory || plan.episode !== undefined) && {
       hasOtherLoad: true,
     }),
   };

@@ -66,8 +66,10 @@ export interface Cause {
   readonly operations?: number;
   /** Set in the policy of a run that has more faults of the trigger than that plan: how many times as many. */
   readonly repeats?: number;
-  /** Set in the policy of an episode, of a run whose workload or node count is not that of the plan, and if the bug has too few samples. */
+  /** Set in the policy of an episode, and of a run whose workload or node count is not that of the plan. */
   readonly hasOtherLoad?: boolean;
+  /** Set in the policy if the bug has shown too few times for `extent` to be a limit. */
+  readonly hasFewSamples?: boolean;
 }
 
 /** What a violation looks like, whatever came before it. */

@@ -168,6 +168,7 @@ export const knownBugSchema: z.ZodType<KnownBug> = z.object({
       operations: count.exactOptional(),
       repeats: z.number().exactOptional(),
       hasOtherLoad: z.boolean().exactOptional(),
+      hasFewSamples: z.boolean().exactOptional(),
     }),
   ),
   reason: note,

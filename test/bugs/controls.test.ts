@@ -31,9 +31,9 @@ test.each([
   [1, true],
   [2, true],
   [3, undefined],
-])('the extent of a bug that has shown %i times is left uncompared: %s', async (failed, hasOtherLoad) => {
+])('the extent of a bug that has shown %i times is left uncompared: %s', async (failed, hasFewSamples) => {
   const planned = await planRun({ nemesis: ['pause'], seed: '1' });
   const cause = { trigger: [], symptoms: ['stale-read'], rate: { failed, runs: 10 }, plan: bugPlanOf(planned.plan) };
   const known = { folder: 'bugs', bugs: [{ name: 'a', title: 'A', status: 'open', causes: [cause] }] };
-  expect(policyOf({ ...planned, known }).bugs[0].causes[0].hasOtherLoad).toBe(hasOtherLoad);
+  expect(policyOf({ ...planned, known }).bugs[0].causes[0].hasFewSamples).toBe(hasFewSamples);
 });

@@ -7,7 +7,6 @@
  */
 import { type Fingerprint, identifiesCrash } from '../../base/fingerprint.ts';
 import {
-  areRelated,
   type Cause,
   isTriggeredBy,
   type KnownBug,
@@ -16,6 +15,7 @@ import {
   symptomsOf,
   withoutWorkload,
 } from '../../diagnosis/known-bug.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
 import type { Policy } from '../policy.ts';
 import type { ControlRequest, RunRecord, ViolationProblem } from '../record.ts';
 import type { TriedFault } from '../scope.ts';
@@ -151,12 +151,16 @@ interface Damage {
 export function mayBeWorse(cause: Cause, { symptom, extent = 1 }: Damage, served?: number): boolean {
   const usual = usualExtent(cause, symptom);
   const scale = served === undefined || cause.operations === undefined ? 1 : served / cause.operations;
-  return !cause.hasOtherLoad && extent > Math.max(usual, scale * tolerated(usual));
+  return isComparable(cause) && extent > Math.max(usual, scale * tolerated(usual));
 }
 
 /** For a run of the cause's own plan. Under another load, the replay of that plan makes this comparison. */
 export function isMuchWorse(cause: Cause, { symptom, extent = 1 }: Damage, served = 0): boolean {
-  return !cause.hasOtherLoad && extent > scaleOf(cause, served) * tolerated(usualExtent(cause, symptom));
+  return isComparable(cause) && extent > scaleOf(cause, served) * tolerated(usualExtent(cause, symptom));
+}
+
+function isComparable({ hasOtherLoad, hasFewSamples }: Cause): boolean {
+  return !hasOtherLoad && !hasFewSamples;
 }
 
 /** Chance decides what a missed write is called, unless it is provably stale. */
@@ -174,12 +178,12 @@ const massiveShare = 0.1;
 
 /** So much damage is not this bug, whatever its own plan shows. Only lost writes are counted alike under every load. */
 export function isFarBeyond({ cause, symptom, violation: { extent = 1 } }: Match, served = 0): boolean {
-  // These leave no damage. Their number depends on how long a replica happens to be behind.
-  if (areRelated(symptom, 'stale-read')) return false;
-  if (cause.hasOtherLoad && (symptom !== 'lost-write' || extent <= massiveShare * served)) return false;
+  // Their number depends on how long a replica happens to be behind.
+  if (signaturesOf({ signature: 'stale-read' }).includes(symptom)) return false;
+  if (!isComparable(cause) && (symptom !== 'lost-write' || extent <= massiveShare * served)) return false;
   const [scale, usual] = [Math.max(scaleOf(cause, served), cause.repeats ?? 1), largestExtent(cause)];
   // No plan can confirm that a small loss has become massive under another load.
-  if (cause.hasOtherLoad && usual < massiveShare * (cause.operations ?? 0)) return extent > scale * tolerated(usual);
+  if (!isComparable(cause) && usual < massiveShare * (cause.operations ?? 0)) return extent > scale * tolerated(usual);
   return extent > scale * 4 * usual + 10;
 }
 
