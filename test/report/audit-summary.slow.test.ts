@@ -93,7 +93,7 @@ test('a bug that needs no fault is shown once, and the other workloads still sho
       stale-read
       Also in g-set.
 
-      shrink: npx ordeal minimise RUN
+      rerun: npx ordeal run --plan RUN --until stale-read:lin-kv
       report: audit.html
 
     FAIL 1 finding, 0 of 3 episodes passed (exit code 1)

@@ -80,14 +80,14 @@ export function countsInWords({ audits, verdict }: Pick<AuditSummary, 'audits' |
 
 function ofFinding(finding: ReportedFinding, { audits, obstacles }: AuditSummary): Headline {
   const audit = audits.find(({ findings }) => findings.includes(finding));
-  const { command, shrinkCommand, sentences = [], isGuess } = finding;
+  const { command, sentences = [], isGuess } = finding;
   return {
     tone: isGuess ? 'doubt' : 'bad',
     title: `${titleOfFinding(finding)}${audits.length > 1 ? ` on ${audit?.name}` : ''}`,
     facts: factsOfFinding(finding),
     sentences,
     notes: [...alsoInWords(finding), ...guessesOf(audits), ...obstacles.map(besideFinding).map(problemInWords)],
-    next: shrinkCommand === undefined ? { label: 'rerun', command } : { label: 'shrink', command: shrinkCommand },
+    next: { label: 'rerun', command },
     finding,
   };
 }
