@@ -4,6 +4,7 @@
  *     node bench/replication/replays.mjs FOLDER... [--tries 10] [--seconds 60] [--correct] [--ordeal CHECKOUT]
  *
  * Each folder is that of an audit of run.mjs which found its bug. With --correct, the plan runs on the correct store instead.
+ * A hang or a divergence has a deadline of a minute, so another finding of the same audit is preferred.
  * A try is interrupted after its seconds, and counts only if it has exited with 1 by then.
  */
 import { spawnSync } from 'node:child_process';
@@ -13,6 +14,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 
+const takesAMinute = /^(no-answer|not-converged):/;
 const { values: flags, positionals: folders } = parseArgs({
   allowPositionals: true,
   options: {
@@ -25,7 +27,8 @@ const { values: flags, positionals: folders } = parseArgs({
 
 for (const folder of folders) {
   const bug = parse(readFileSync(join(folder, 'ordeal.yaml'), 'utf8')).system.environment.MUTANT;
-  const { command } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')).audits[0].findings[0];
+  const { findings } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')).audits[0];
+  const { command } = findings.find(({ signature }) => !takesAMinute.test(signature)) ?? findings[0];
   const results = Array.from({ length: Number(flags.tries) }, () => tryOnce({ folder, bug, command }));
   console.log(`${bug}${flags.correct ? ', fixed' : ''}: ${results.join(', ')}`);
 }

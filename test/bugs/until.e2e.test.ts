@@ -8,13 +8,13 @@ const kinds = plan => plan.schedule.map(({ kind }) => kind);
 test('the printed command repeats the fault of the incident, and passes only after enough runs of the fixed store', async () => {
   using project = new Project();
   const planAt = name => JSON.parse(readFileSync(project.path(name), 'utf8'));
-  project.plant('tail');
+  project.plant('wipe');
   const { stdout } = await project.ordeal(1, 'run --profile gate');
   const [, command, file] = /rerun: +npx ordeal (run --plan (\S+) --until lost-write:write-once)/.exec(stdout);
 
   await project.ordeal(1, `${command} --jobs 1`);
   expect(kinds(planAt(file))).toEqual(['kill', 'pause']);
-  expect(kinds(planAt('.ordeal/latest/plan.json'))).toEqual(['kill', 'kill', 'kill']);
+  expect(kinds(planAt('.ordeal/latest/plan.json'))).toEqual(['pause', 'pause']);
 
   project.plant('');
   await project.ordeal(3, `${command} --for 1s`);

@@ -5,6 +5,7 @@ import { planSchema } from '../../src/config/plan/schema.ts';
 import { beginsRound } from '../../src/fault/rounds/schedule.ts';
 import { incidentPlans } from '../../src/orchestrator/reproduce/incident-plans.ts';
 import { reproduce } from '../../src/orchestrator/reproduce/reproduce.ts';
+import { showsAgain } from '../../src/orchestrator/reproduce/sought-finding.ts';
 
 const plannedWith = (nemesis, seed) =>
   planRun({ system: 'toy', nemesis: [nemesis], seed: `${seed}`, timeLimit: '90s' });
@@ -52,6 +53,18 @@ test('without a suspect, or with a fault that uses up its cluster, only the whol
   expect(incidentPlans({ ...planned, plan: { ...planned.plan, schedule } }, [1])).toEqual([]);
 });
 
+test('restarts never follow each other sooner than in the plan, and a running store gets no further faults', async () => {
+  const planned = await plannedWith('kill-one', 1);
+  const fault = (id, kind, beginMs) => ({ id, kind, beginMs, endMs: beginMs + 500, target: 'one', parameters: {} });
+  const plansWith = (schedule, more) =>
+    incidentPlans({ ...planned, plan: { ...planned.plan, schedule, ...more } }, [1]);
+  const once = [fault(1, 'kill', 1_000), fault(2, 'pause', 2_000)];
+  const twice = [...once, fault(3, 'kill', 6_500)];
+  expect(plansWith(once)).toEqual([]);
+  expect(plansWith(twice)[0].schedule.map(({ beginMs }) => beginMs)).toEqual([1_000, 6_500, 12_000]);
+  expect(plansWith(twice, { attach: 'project' })).toEqual([]);
+});
+
 /** With one job. */
 async function reproduced(outcomeOf) {
   const tried = [];
@@ -75,4 +88,18 @@ test('a replay gives up after its runs, or at once if the store never starts', a
   expect(await reproduced(() => ({ end: 'not-started' }))).toEqual({ shown: null, tried: ['narrow'] });
   const once = await reproduced((_, count) => ({ end: count === 2 ? 'not-started' : 'complete' }));
   expect(once.tried).toHaveLength(12);
+});
+
+const crashIn = name => ({ signature: 'node-died:w', fingerprint: { frames: [name] } });
+const loss = { signature: 'lost-write:w' };
+test.each([
+  ['a related symptom in another workload', loss, { blocking: [{ signature: 'stale-or-lost:other' }] }, true],
+  ['an unrelated one', loss, { blocking: [{ signature: 'phantom:w' }] }, false],
+  ['a known bug, for a new one', loss, { waived: [loss] }, false],
+  ['an unclaimed finding, for a failure', loss, { observed: [loss] }, false],
+  ['an unclaimed finding, for itself', { ...loss, isExcused: true }, { observed: [loss] }, true],
+  ['the same crash', crashIn('f'), { blocking: [crashIn('f')] }, true],
+  ['another crash', crashIn('f'), { blocking: [crashIn('g')] }, false],
+])('whether a replay ends at %s', (_, sought, found, ends) => {
+  expect(showsAgain({ blocking: [], waived: [], observed: [], ...found }, sought)).toBe(ends);
 });

@@ -3,15 +3,15 @@
  * gone. A cluster whose run has passed serves the next one.
  */
 import { conflict } from '../../base/errors.ts';
-import { withPlan } from '../../config/plan/plan-run.ts';
+import { guaranteeOf } from '../../checker/violations.ts';
 import type { RunFile } from '../../config/run-file.ts';
-import { areRelated, symptomsOf } from '../../diagnosis/known-bug.ts';
 import type { CaseOutcome, PlannedCase } from '../../orchestrator/case.ts';
 import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
 import { incidentPlans } from '../../orchestrator/reproduce/incident-plans.ts';
 import { reproduce } from '../../orchestrator/reproduce/reproduce.ts';
+import { type SoughtFinding, showsAgain, soughtBeside } from '../../orchestrator/reproduce/sought-finding.ts';
 import { suspectsBeside } from '../../orchestrator/suspects.ts';
-import type { Plan } from '../../run/plan.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { cleanRunsNeeded } from '../../verdict/fixed.ts';
 import { isFailure, isRoutine } from '../../verdict/verdict.ts';
 import { shownPool } from '../shown-pool.ts';
@@ -19,10 +19,10 @@ import { caseText } from './run-text.ts';
 import { planCase, type Work, type WorkContext } from './work.ts';
 
 interface Replay {
-  readonly each: PlannedCase;
-  readonly signature: string;
-  readonly parts: readonly Plan[];
-  /** How many runs make it unlikely that the finding is still there. */
+  readonly whole: PlannedCase;
+  readonly parts: readonly PlannedCase[];
+  readonly sought: SoughtFinding;
+  /** So many must pass. */
   readonly runs: number;
 }
 
@@ -31,61 +31,71 @@ export async function untilShown({ request }: RunFile, signature: string): Promi
     throw conflict('--until needs the plan of a failure', 'add --plan .ordeal/latest/plan.json');
   if (!/^[^:\s]+:./.test(signature))
     throw conflict(`--until takes a signature, not "${signature}"`, 'a failure prints it, such as lost-write:lin-kv');
-  const each = await planCase({ name: '', request, expect: null, sameHistoryAs: null });
-  const { failure } = each.planned.plan;
+  const whole = await planCase({ name: '', request, expect: null, sameHistoryAs: null });
+  const { failure } = whole.planned.plan;
   // The rate belongs to the plan as it is, and to the finding for which it was measured.
   const rate = failure?.signature === signature && failure.failed > 1 ? failure : null;
-  const parts = rate ? [] : incidentPlans(each.planned, suspectsBeside(request.plan, signature));
+  const plans = rate ? [] : incidentPlans(whole.planned, suspectsBeside(request.plan, signature));
+  const parts = plans.map(plan => ({ ...whole, planned: withRepeatedFaults(whole.planned, plan) }));
+  const sought = soughtBeside(request.plan, signature);
   const runs = cleanRunsNeeded(rate ?? { failed: 1, runs: 1 });
+  // Only a failure answers for a new bug, since a known one may have the same signature.
+  const subject = sought.isExcused && { subject: signature };
   return {
-    plans: [each, ...parts.map(plan => ({ ...each, planned: withPlan(each.planned, plan) }))],
-    obligations: [{ kind: 'regression', name: each.name, subject: signature, isNamed: true, runs }],
-    run: context => replay({ each, signature, parts, runs }, context),
+    plans: [whole, ...parts],
+    obligations: [{ kind: 'regression', name: whole.name, ...subject, isNamed: true, runs }],
+    run: context => replay({ whole, parts, sought, runs }, context),
   };
 }
 
-async function replay({ each, signature, parts, runs }: Replay, context: WorkContext): Promise<void> {
+/** A known bug does its damage once for each repetition, which does not make it worse. */
+function withRepeatedFaults(planned: PlannedRun, plan: Plan): PlannedRun {
+  const savedBugs = planned.savedBugs?.map(bug => ({
+    ...bug,
+    causes: bug.causes.map(cause => ({
+      ...cause,
+      hasOtherLoad: true,
+      repeats: (cause.repeats ?? 1) * plan.schedule.length,
+    })),
+  }));
+  return { ...planned, plan, ...(savedBugs && { savedBugs }) };
+}
+
+async function replay({ sought, runs, ...candidates }: Replay, context: WorkContext): Promise<void> {
   const { stream, quiet, noNewRuns } = context;
+  // A hang or a divergence needs the whole wait, even after a wrong response.
+  const endsAtViolation = !['recovery', 'convergence'].includes(guaranteeOf(sought.signature.replace(/:.*/, '')));
   const told = new Set<string>();
-  let ended = 0;
-  await using shown = shownPool({ ...context, status: () => [`${ended} of at most ${runs} tries`] });
+  let [ended, passed] = [0, 0];
+  await using shown = shownPool({ ...context, status: () => [`${passed} of ${runs} tries have passed`] });
   context.onShown(shown.notice);
-  const what = parts.length > 0 ? 'the faults around the incident' : 'the plan';
-  if (!quiet) shown.notice(`Repeating ${what} until ${signature} shows, at most ${runs} times.`);
-  const tell = (outcome: CaseOutcome): void => {
-    const news = `${outcome.got} ${outcome.verdict.cause ?? outcome.verdict.title}`;
-    if (!isRoutine(outcome.got) && !told.has(news)) shown.write(caseText(outcome), stream);
-    told.add(news);
+  const what = candidates.parts.length > 0 ? 'the faults around the incident' : 'the plan';
+  if (!quiet) shown.notice(`Repeating ${what} until ${sought.signature} shows, or ${runs} tries have passed.`);
+  const note = (outcome: CaseOutcome): void => {
+    ended++;
+    if (outcome.got === 'pass') passed++;
+    // A violation cuts the checks of the other workloads short.
+    const failed = everyOutcome(outcome).filter(({ got }) => isFailure(got));
+    for (const own of failed.length > 0 ? failed : everyOutcome(outcome)) {
+      const news = `${own.got} ${own.verdict.cause ?? own.verdict.title}`;
+      if (!isRoutine(own.got) && !told.has(news)) shown.write(caseText(own), stream);
+      told.add(news);
+    }
   };
-  const showing = await reproduce(
-    { parts, whole: each.planned.plan },
-    {
-      atMost: runs,
+  // Some tries test nothing by chance. They are made up for as long as others pass.
+  for (let before = -1; passed > before && passed < runs; ) {
+    before = passed;
+    const showing = await reproduce(candidates, {
+      atMost: runs - passed,
       noNewRuns,
-      shows: outcome => everyOutcome(outcome).some(own => resembles(own, signature)),
-      async run(plan, { discard, noNewRuns: stop }) {
-        const planned = withPlan(each.planned, plan);
-        const outcome = await shown.pool.run({ ...each, planned, discard, endsAtViolation: true }, stop);
-        if (!outcome) return null;
-        ended++;
-        // A violation cuts the checks of the other workloads short.
-        const failed = everyOutcome(outcome).filter(({ got }) => isFailure(got));
-        for (const own of failed.length > 0 ? failed : everyOutcome(outcome)) tell(own);
+      shows: outcome => everyOutcome(outcome).some(own => showsAgain(own, sought)),
+      async run(each, { discard, noNewRuns: stop }) {
+        const outcome = await shown.pool.run({ ...each, discard, endsAtViolation }, stop);
+        if (outcome) note(outcome);
         return outcome;
       },
-    },
-  );
-  const result = showing ? `It showed again in try ${ended}` : `It did not show in ${ended} of the ${runs} tries`;
-  shown.write(`\n${result}.\n`, stream);
-}
-
-/** Timing decides which workload of a mix sees a bug, and what it is called: a lost write may show as a stale read, and the reverse. */
-function resembles({ blocking, waived, observed }: CaseOutcome, signature: string): boolean {
-  const symptomOf = (text: string): string => text.replace(/:.*/, '');
-  const sought = symptomOf(signature);
-  return [...blocking, ...waived, ...observed].some(found => {
-    const seen = symptomOf(found.signature);
-    const follows = symptomsOf({ symptoms: [sought] }).includes(seen);
-    return follows || symptomsOf({ symptoms: [seen] }).includes(sought) || areRelated(sought, seen);
-  });
+    });
+    if (showing) return shown.write(`\nIt showed again in try ${ended}.\n`, stream);
+  }
+  shown.write(`\nIt did not show again. Tries: ${ended}, of which ${passed} passed; ${runs} must.\n`, stream);
 }

@@ -151,7 +151,8 @@ async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omi
 }
 
 function aroundIncident(planned: PlannedRun, suspects: readonly number[]): readonly PlanStep[] {
-  return incidentPlans(planned, suspects).map(plan => ({
+  // Repetitions would make a known bug look worse, and so like the one that is sought.
+  return incidentPlans(planned, planned.savedBugs ? [] : suspects).map(plan => ({
     words: `the rounds around the incident, repeated (${countOf(plan.schedule.length, 'fault')})`,
     plan,
   }));

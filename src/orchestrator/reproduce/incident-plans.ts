@@ -7,10 +7,12 @@
  */
 import { present } from '../../base/assert.ts';
 import { repetitionStep } from '../../fault/cue.ts';
-import type { ScheduledFault } from '../../fault/fault.ts';
+import type { FaultKind, ScheduledFault } from '../../fault/fault.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { inARow, type Timetable } from '../../fault/part-of-schedule.ts';
 import { beginsRound } from '../../fault/rounds/schedule.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { isExistingStore } from '../bugs/controls.ts';
 import { changesCluster } from '../pool/cluster-kind.ts';
 
 /** Some bugs show only in the final reads, so a longer plan would delay the answer. */
@@ -33,11 +35,12 @@ export function incidentPlans(planned: PlannedRun, suspects: readonly number[]):
   );
   const rounds = [...new Set(faults.map(({ beginMs }) => starts.findLastIndex(startMs => startMs <= beginMs)))];
   const [likeliest] = rounds;
-  if (likeliest === undefined) return [];
+  // A store that was there before gets only the faults that the user scheduled.
+  if (likeliest === undefined || isExistingStore(planned)) return [];
 
   const spanning = (some: readonly number[]): readonly Plan[] => {
     const fromMs = present(starts[Math.min(...some)]);
-    const part = between(plan, { fromMs, toMs: starts[Math.max(...some) + 1] ?? plan.timeLimitMs });
+    const part = between(planned, { fromMs, toMs: starts[Math.max(...some) + 1] ?? plan.timeLimitMs });
     if (part.schedule.length === 0 || 2 * part.timeLimitMs > plan.timeLimitMs) return [];
     const repeated = repeating(plan, part);
     return changesCluster({ ...planned, plan: repeated }) ? [] : [repeated];
@@ -73,9 +76,9 @@ function roundStarts(schedule: readonly ScheduledFault[]): readonly number[] {
 }
 
 /** The faults that lie wholly in this time, from time 0. The first waits for the cluster to recover, if later rounds do. */
-function between(plan: Plan, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): Timetable {
-  const recovery = plan.schedule.find(beginsRound)?.beginsOn;
-  const schedule = plan.schedule
+function between(planned: PlannedRun, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): Timetable {
+  const recovery = planned.plan.schedule.find(beginsRound)?.beginsOn;
+  const schedule = planned.plan.schedule
     .filter(({ beginMs, endMs }) => beginMs >= fromMs && endMs <= toMs)
     .map((fault, at) => ({
       ...(at === 0 && recovery && { beginsOn: recovery }),
@@ -83,6 +86,20 @@ function between(plan: Plan, { fromMs, toMs }: { readonly fromMs: number; readon
       beginMs: fault.beginMs - fromMs,
       endMs: fault.endMs - fromMs,
     }));
-  const restMs = Math.round(leastRestMs * (plan.slower ?? 1));
-  return { schedule, timeLimitMs: Math.max(toMs - fromMs, ...schedule.map(({ endMs }) => endMs + restMs)) };
+  const rested = schedule.map(fault => fault.endMs + restMsAfter(fault, planned));
+  return { schedule, timeLimitMs: Math.max(toMs - fromMs, ...rested) };
+}
+
+/**
+ * A correct store may lose data if its nodes forget sooner after each other than the plan lets them. So the rest is infinite after the only
+ * such fault, and after one that destroys files. Rounds may come in any order.
+ */
+function restMsAfter(fault: ScheduledFault, { plan: { schedule, slower = 1 }, faults }: PlannedRun): number {
+  const forgets = ({ kind }: ScheduledFault): FaultKind['forgets'] => faultKind(kind, faults).forgets;
+  const leastMs = Math.round(leastRestMs * slower);
+  if (forgets(fault) === 'disk') return Infinity;
+  if (forgets(fault) === 'nothing' || schedule.some(beginsRound)) return leastMs;
+  const restarts = schedule.filter(each => forgets(each) !== 'nothing');
+  const gapsMs = restarts.flatMap(one => restarts.map(other => other.beginMs - one.endMs)).filter(gapMs => gapMs >= 0);
+  return Math.max(leastMs, Math.min(...gapsMs));
 }
