@@ -1,5 +1,6 @@
 #!/bin/bash
 # Finds and accepts `lease-read`. The gates of the unchanged store must then pass, and one with a bug that loses writes must fail.
+# Two gates run at once.
 #
 #     bench/replication/accept.sh NEW_FOLDER [GATES]
 set -eu
@@ -19,6 +20,9 @@ sed 's/MUTANT: none/MUTANT: lease-read/' "$root/bench/replication/raft/ordeal.ya
 echo 'profiles: {gate: {fault: elections, time-limit: 15s, alongside: [write-once]}}' >>ordeal.yaml
 step audit audit --fault elections --for 3m --bail --seed 1
 step accept accept --budget 150s
-for seed in $(seq "${2:-10}"); do step "gate-$seed" run --profile gate --seed "$seed"; done
+for first in 1 2; do
+  for seed in $(seq "$first" 2 "${2:-10}"); do step "gate-$seed" run --profile gate --seed "$seed" --out "gate-$seed"; done &
+done
+wait
 sed -i 's/MUTANT: lease-read/&, DROPS_WRITES: "yes"/' ordeal.yaml
 step second-bug run --profile gate --seed 11
