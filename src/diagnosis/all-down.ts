@@ -29,7 +29,7 @@ export function withAllDown(history: History, found: Case): Case {
   const names = enumerate(faults.map(({ fault }) => nameFault(fault)));
   const sentences = [
     `All nodes were down at once during ${names}.`,
-    'If the store need not keep its data through that, add an exception for durability to claims.',
+    'If the store need not keep its data through that, exclude this fault under "claims" in its configuration.',
   ];
   return {
     ...found,
