@@ -14,10 +14,13 @@ describe.each(releasesWith('endings.json'))('as with %s', release => {
     const reports = reportsByPath.get(path) ?? (await reportsOf(report, folders));
     reportsByPath.set(path, reports);
     // An audit counts its episodes, without its probes. The exit code and the verdict are those of the release.
+    // Where all runs passed and the whole did not, the line now also says why.
     const shown = lines =>
       Object.entries(lines).map(([name, line]) => [
         name,
-        reports[name]?.includes('episode') ? line.split(' ', 2) : line,
+        reports[name]?.includes('episode')
+          ? line.split(' ', 2)
+          : line.replace(/, but [a-z ]+(?= \(exit code [1-9])/, ''),
       ]);
     expect(shown(reports)).toEqual(shown(expected));
   });
