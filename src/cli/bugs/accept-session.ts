@@ -178,7 +178,11 @@ async function acceptOne(
   const length = hasRest ? Math.min(controlRuns, Math.ceil(flags.runs / 2)) : 0;
   const search = async (): Promise<readonly Lead[]> => {
     if (length > 0) shown.write(`\n${countOf(length, 'run')} without its trigger will look behind ${filed.bug.name}\n`);
-    await Promise.all(Array.from({ length }, () => runExperiment({ ...planned, plan: rest }, options)));
+    const outcomes = await Promise.all(
+      Array.from({ length }, () => runExperiment({ ...planned, plan: rest }, options)),
+    );
+    if (outcomes.includes(null) && !signal.aborted)
+      shown.write('  The budget ended first. If other faults set it off too, a gate will report it as new.\n');
     return uncovered.splice(0);
   };
   return { filed, uncovered: uncovered.splice(0), search };
