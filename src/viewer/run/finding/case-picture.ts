@@ -44,7 +44,12 @@ function totalOutage(faults: readonly ReportFault[]): ReportFault | undefined {
   const last = faults.at(-1);
   const [firstToEnd] = faults.toSorted((one, other) => (one.end ?? Infinity) - (other.end ?? Infinity));
   if (!last || !firstToEnd) return undefined;
-  return { ...last, description: `${last.kind} takes all nodes down`, end: firstToEnd.end, endTime: firstToEnd.endTime };
+  return {
+    ...last,
+    description: `${last.kind} takes all nodes down`,
+    end: firstToEnd.end,
+    endTime: firstToEnd.endTime,
+  };
 }
 
 /** Null when the case cites no operation. */
