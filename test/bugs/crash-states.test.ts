@@ -41,6 +41,7 @@ async function exitOf(needed, overtime) {
   const base = await planRun({ system: 'etcd', seed: '1', nemesis: [] });
   const planned = aimed(base, { model: 'kill' });
   const cause = {
+    rate: { failed: 10, runs: 10 },
     trigger: ['crash-state'],
     symptoms: ['lost-write'],
     fingerprint: { lost: [known] },

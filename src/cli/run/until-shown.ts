@@ -13,7 +13,7 @@ import { type SoughtFinding, showsAgain, soughtBeside } from '../../orchestrator
 import { suspectsBeside } from '../../orchestrator/suspects.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { cleanRunsNeeded } from '../../verdict/fixed.ts';
-import { isFailure, isRoutine } from '../../verdict/verdict.ts';
+import { isConclusive, isFailure, isRoutine } from '../../verdict/verdict.ts';
 import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import { planCase, type Work, type WorkContext } from './work.ts';
@@ -73,7 +73,7 @@ async function replay({ sought, runs, ...candidates }: Replay, context: WorkCont
   if (!quiet) shown.notice(`Repeating ${what} until ${sought.signature} shows, or ${runs} tries have passed.`);
   const note = (outcome: CaseOutcome): void => {
     ended++;
-    if (outcome.got === 'pass') passed++;
+    if (isConclusive(outcome.got) && !isFailure(outcome.got)) passed++;
     // A violation cuts the checks of the other workloads short.
     const failed = everyOutcome(outcome).filter(({ got }) => isFailure(got));
     for (const own of failed.length > 0 ? failed : everyOutcome(outcome)) {
