@@ -97,5 +97,6 @@ async function replay({ sought, runs, ...candidates }: Replay, context: WorkCont
     });
     if (showing) return shown.write(`\nIt showed again in try ${ended}.\n`, stream);
   }
-  shown.write(`\nIt did not show again. Tries: ${ended}, of which ${passed} passed; ${runs} must.\n`, stream);
+  if (context.signal.aborted) return;
+  shown.write(`\nIt did not show again. ${passed} of ${ended} tries passed, and a pass needs ${runs}.\n`, stream);
 }
