@@ -276,14 +276,28 @@ describe('a starved run', () => {
   });
 });
 
-test('the number of jobs grows while there is room, falls when there is none, and then stays for a while', () => {
+/** The limit after each interval, if every job then needs that percentage of the machine. */
+function limitsUnder(percentages) {
   let limit = 1;
-  const next = jobLimit(
-    meterOf(() => limit > 3),
-    { first: limit, most: 12 },
-  );
-  const limits = Array.from({ length: 40 }, () => (limit = next({ running: limit, isStarting: false })));
-  expect(limits.join('')).toBe(`${'1224444'.padEnd(38, '3')}44`);
+  const sums = meterOf().sample();
+  const next = jobLimit({ sample: () => ({ ...sums }) }, { first: limit, most: 12 });
+  return percentages.map(percent => {
+    const busyMs = Math.min(100, percent * limit);
+    sums.busyMs += busyMs;
+    sums.idleMs += 100 - busyMs;
+    return (limit = next({ running: limit, isStarting: false }));
+  });
+}
+const repeated = (length, value) => Array.from({ length }, () => value);
+
+test('the number of jobs grows while there is room, falls when there is none, and then stays for a while', () => {
+  const limits = limitsUnder([...repeated(2, 20), ...repeated(38, 55)]);
+  expect(limits.join('')).toBe(`${'12222'.padEnd(36, '1')}2222`);
+});
+
+test('it grows again at once when the jobs have become much lighter', () => {
+  const limits = limitsUnder([...repeated(2, 20), ...repeated(6, 55), ...repeated(8, 20)]);
+  expect([limits[7], limits.at(-1)]).toEqual([1, 4]);
 });
 
 test.each([
@@ -291,14 +305,7 @@ test.each([
   [0.35, 2],
   [0.75, 1],
 ])('clusters that need %f of the machine soon get %i jobs, and never more', (share, expected) => {
-  let limit = 1;
-  const sums = meterOf().sample();
-  const next = jobLimit({ sample: () => ({ ...sums }) }, { first: limit, most: 12 });
-  const limits = Array.from({ length: 20 }, () => {
-    sums.busyMs += Math.round(100 * share) * limit;
-    sums.idleMs += 100 - Math.round(100 * share) * limit;
-    return (limit = next({ running: limit, isStarting: false }));
-  });
+  const limits = limitsUnder(repeated(20, Math.round(100 * share)));
   expect([limits[6], Math.max(...limits)]).toEqual([expected, expected]);
 });
 

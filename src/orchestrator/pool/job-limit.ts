@@ -2,7 +2,7 @@
  * How many runs may stand side by side: more while the machine has room, one less when it is overloaded.
  *
  * Each change starts or stops a cluster, which costs more than a run. So the load is taken over several seconds, and a limit that was too
- * high is not tried again for a minute.
+ * high is not tried again for a minute, unless the jobs have become much lighter. Those of an audit differ by a factor of three.
  */
 import {
   hasRoom,
@@ -26,13 +26,16 @@ export interface PoolState {
 const roomAfter = 2;
 const overloadedAfter = 4;
 const holdFor = 30;
+/** Jobs are much lighter if each needs this part of what it needed in the overload. */
+const lighterPart = 0.6;
 /** Until the first overload, the limit may double. A quiet moment understates what a job needs, so it counts for at least this. */
 const leastSharePerJob = 0.18;
 
 /** The returned function is called every `adjustEveryMs`, and returns the limit. */
 export function jobLimit(meter: LoadMeter, { first, most }: { readonly first: number; readonly most: number }) {
   let [limit, held] = [first, 0];
-  let wasOverloaded = false;
+  /** The share of the machine that each job had in the last overload. */
+  let overloadShare: number | null = null;
   /** Since the limit was changed, the newest last. */
   let samples: readonly LoadSample[] = [meter.sample()];
   return ({ running, isStarting }: PoolState): number => {
@@ -41,10 +44,11 @@ export function jobLimit(meter: LoadMeter, { first, most }: { readonly first: nu
       return before && loadSince(before, meter);
     };
     const [recent, lasting] = [loadOver(roomAfter), loadOver(overloadedAfter)];
+    if (recent && recent.busyShare / running < lighterPart * (overloadShare ?? 0)) held = 0;
     const grows = --held < 0 && running >= limit && limit < most && !isStarting && recent && hasRoom(recent);
     const shrinks = running <= limit && limit > 1 && lasting && isOverloaded(lasting);
-    if (grows) limit = Math.min(most, 2 * limit, limit + (wasOverloaded ? 1 : spareJobs(recent, running)));
-    else if (shrinks) [limit, held, wasOverloaded] = [limit - 1, holdFor, true];
+    if (grows) limit = Math.min(most, 2 * limit, limit + (overloadShare === null ? spareJobs(recent, running) : 1));
+    else if (shrinks) [limit, held, overloadShare] = [limit - 1, holdFor, lasting.busyShare / limit];
     samples = [...(grows || shrinks ? [] : samples.slice(1 - overloadedAfter)), meter.sample()];
     return limit;
   };
