@@ -191,6 +191,8 @@ export class Cues {
     const lacksNode = !(await this.wait(step)) && awaitsEveryNode && store.usualServers.size >= leastServers;
     if (step.cue.leastMs && !this.hasHiddenLeader) await this.outlast(step, step.cue.leastMs);
     if (step.cue.everyNode && !store.hasActiveFault) {
+      // Many writes would bring a snapshot, and that may repair the silent node too.
+      this.trickles ||= lacksNode === true;
       if (lacksNode) await this.endOfOutage(everyNodeSince(store, clock.now()));
       else if (store.servedCount === servedBefore) await this.endOfOutage();
     }

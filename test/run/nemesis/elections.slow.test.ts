@@ -153,6 +153,14 @@ test('in an audit, no later round repairs a single node that hangs, and a slow o
   await fc.assert(property, { numRuns: 3 });
 });
 
+test('while an audit waits for a silent node, clients write too little for a snapshot to repair it', async () => {
+  const hang = { election: 1, node: 'n3', forMs: 3_600_000 };
+  const { events } = await runElected({ hang }, { rate: 150, concurrency: '20n' }, { nemesis: ['audit'] });
+  const healedAt = events.find(({ name }) => name === 'heal').time;
+  const late = events.filter(({ type, time }) => type === 'invoke' && time > healedAt - 10e9 && time < healedAt);
+  expect(late.filter(({ f }) => f === 'write').length).toBeLessThan(80);
+});
+
 test('a run whose store recovers only after the time limit says that it has omitted faults', async () => {
   const { verdict, facts } = await runElected({ hang: { election: 1, forMs: 55_000 } }, { rate: 20 });
   expect([verdict, facts.caveats]).toEqual(['pass', [expect.stringContaining('served nothing')]]);
