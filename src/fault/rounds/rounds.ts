@@ -166,7 +166,7 @@ function relay({ script, random, deal }: RoundContext): void {
 function shortTerms(context: RoundContext): void {
   const { script, random, deal, overlap } = context;
   const delayMs = random.integer(60, 80);
-  const slow: Step = { kind: 'delay', target: 'all', parameters: { delayMs, jitterMs: 0 }, ifUnavailable: 'omit' };
+  const slow: Step = { kind: 'delay', target: 'all', parameters: { delayMs, jitterMs: 0 } };
   if (!overlap || ![slow, reset(leader)].every(script.allows)) return;
   script.begin(slow);
   cutSpares(context);
