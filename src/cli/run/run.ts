@@ -6,6 +6,7 @@ import { packageFile } from '../../base/package-files.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { Command } from 'commander';
 import { jobFlagsOf } from '../per-shard.ts';
+import { firstRun, isFirstRun } from './first-run.ts';
 import { withOptions } from './options.ts';
 import { type RunFlags, runSession } from './run-session.ts';
 import { watchSession } from './watch.ts';
@@ -68,7 +69,8 @@ export const subcommand: Command = withOptions(new Command('run'), 'run', { exam
   .action(async (named: string | undefined, flags: RunFlags) => {
     const target = named ?? configurationHere(flags);
     const given = { command: 'run', target, flags: jobFlagsOf(subcommand, flags) };
-    process.exitCode = await (flags.watch ? watchSession : runSession)(target, { ...flags, given });
+    if (isFirstRun(target, flags)) process.exitCode = await firstRun({ ...flags, given });
+    else process.exitCode = await (flags.watch ? watchSession : runSession)(target, { ...flags, given });
   });
 
 /** In the order in which they are looked for; `ordeal init` writes the first one. */
