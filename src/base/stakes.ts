@@ -81,6 +81,6 @@ function electionsInWords({ leaderChanges, leaders = 'one', partitions, conteste
   const changes = leaders === 'one' ? `${countOf(leaderChanges, 'change')} of leader` : uncounted[leaders];
   if (partitions === 0) return leaderChanges > 0 ? changes : null;
   const share = `in ${contested} of ${countOf(partitions, 'partition')}`;
-  const sentence = `${changes}; ${share}, one side wrote a key that the other was asked for`;
+  const sentence = `${changes}; ${share}, clients used the same key on both sides`;
   return contested > 0 ? sentence : `${sentence}, so a split brain would have gone unnoticed`;
 }
