@@ -78,7 +78,7 @@ test('a hidden leader spares its store the long waits', async () => {
   await fc.assert(property, { numRuns: fuzzRuns(30, 3), endOnFailure: true });
 });
 
-test('a partition is contested exactly if clients used the same key on both sides', () => {
+test('a partition is contested exactly if one side wrote a key that the other was asked for', () => {
   const request = fc.record({
     node: fc.constantFrom('a', 'b', 'c'),
     place: fc.constantFrom('x', 'y', 'z'),
