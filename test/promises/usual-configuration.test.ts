@@ -17,3 +17,16 @@ test.each([
   expect(exit, stderr).toBe(0);
   expect(stdout).toContain(`workload ${workload}`);
 });
+
+test('a bare run always begins by isolating the leader', async () => {
+  using workplace = new Workplace();
+  for (let count = 0; count < 10; count++) {
+    const { stdout } = await inProcess(workplace, 'run', '--dry-run');
+    expect(stdout).toMatch(/#1 .* partition, target primaries, shape isolate/);
+  }
+});
+
+test.each([[['--seed', '1']], [['toy']], [['--nodes', '3']]])('%j keeps the usual faults', async flags => {
+  using workplace = new Workplace();
+  expect((await inProcess(workplace, 'run', ...flags, '--dry-run')).stdout).toContain('(swarm)');
+});
