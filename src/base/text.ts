@@ -48,6 +48,11 @@ export function times(count: number): string {
   return count === 1 ? 'once' : `${showCount(count)} times`;
 }
 
+/** For quoting a message of several lines in a sentence. The clause that introduces the other lines is left out too. */
+export function openingOf(message: string): string {
+  return message.replace(/\n.*/s, '').replace(/(;[^;]*|: [^;:]*):$/, '');
+}
+
 /** `a`, `a and b`, `a, b and c`, `a, b and 7 more`. */
 export function enumerate(items: readonly string[], limit = 5): string {
   const shown = items.length > limit ? items.slice(0, limit) : items.slice(0, -1);

@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { exitCode } from '../base/errors.ts';
 import { groupBy } from '../base/group-by.ts';
-import { countOf } from '../base/text.ts';
+import { countOf, openingOf } from '../base/text.ts';
 import { type Scoped, untestedFunctionsInWords } from '../verdict/scope.ts';
 import { decideSuite, type SuiteDecision, type SuiteEnding, type SuiteProblem } from '../verdict/suite.ts';
 import { type Advice, adviceFrom } from './advice.ts';
@@ -115,7 +115,7 @@ export function gapsOf({ obligations, standings, counted, isAudit, advice }: Job
   const kept = standings.filter(({ excuse }) => excuse === null);
   const ignored = [...groupBy(kept, ({ execution }) => execution.alongside ?? execution.path).values()]
     .filter(episode => !episode.some(run => counts.has(run)))
-    .map(([first]) => first?.execution.result.reasons[0]);
+    .map(([first]) => openingOf(first?.execution.result.reasons[0] ?? ''));
   const vacuous =
     ignored.length === 0 ? [] : [`${countOf(ignored.length, 'episode')} tested too little to count: ${ignored[0]}`];
   const unfollowed = advice.filter(({ isFollowed }) => !isFollowed).map(({ text }) => `advice: ${text}`);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { countOf, cut, enumerate, showValue, times } from '../../src/base/text.ts';
+import { countOf, cut, enumerate, openingOf, showValue, times } from '../../src/base/text.ts';
 
 test('lists have an "and" before the last item, and long ones are cut', () => {
   const letters = 'abcdefgh'.split('');
@@ -27,4 +27,12 @@ test('values are JSON, and long ones are cut', () => {
 
 test('a cut text has the allowed length, and no half of a character', () => {
   expect([cut('abcd', 4), cut('abcde', 4), cut('ab😀de', 4), cut('abc', 0)]).toEqual(['abcd', 'abc…', 'ab…', '…']);
+});
+
+test.each([
+  ['n2 exited with code 2: the last lines of its log:\npanic: no\n\ngoroutine 1', 'n2 exited with code 2'],
+  ['n1 is not ready: refused; its log ends with:\nbye', 'n1 is not ready: refused'],
+  ['coverage: nothing succeeded; no fault began', 'coverage: nothing succeeded; no fault began'],
+])('a sentence quotes only the opening of %j', (message, opening) => {
+  expect(openingOf(message)).toBe(opening);
 });

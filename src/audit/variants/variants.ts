@@ -5,6 +5,7 @@
  * Any episode that works proves its variants, so controls run only after a failure. They never excuse a wrong response.
  */
 import { join } from 'node:path';
+import { openingOf } from '../../base/text.ts';
 import type { ReplaySetup } from '../../journal/audit-schema.ts';
 import { type Execution, hasWrongResponse } from '../../journal/execution.ts';
 import { factsOf } from '../../journal/journal.ts';
@@ -142,8 +143,7 @@ export class Variants {
 
   private drop(variants: readonly Variant[], { result }: Execution): void {
     const before = this.lostKinds();
-    // The first line may end with a clause that introduces the others.
-    const reason = result.reasons[0]?.split('\n')[0]?.replace(/;[^;]*:$/, '') ?? result.title;
+    const reason = openingOf(result.reasons[0] ?? result.title);
     const dropped: Dropped = { variants, reason, kinds: [] };
     this.dropped.push(dropped);
     dropped.kinds = this.lostKinds().filter(kind => !before.includes(kind));

@@ -3,7 +3,7 @@
  */
 import { guaranteeNames } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { countOf, enumerate, withoutBrackets } from '../../base/text.ts';
+import { countOf, enumerate, openingOf, withoutBrackets } from '../../base/text.ts';
 import { rowsOf } from './cell-words.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
 
@@ -54,14 +54,14 @@ export function largestGap(audit: AuditReport): string | null {
   if (guarantee !== undefined) {
     const shown = rowsOf(audit).flatMap(({ isShown, cells }) => (isShown ? cells : []));
     const cell = [...shown, ...audit.cells].find(each => each.guarantee === guarantee && each.state === 'untested');
-    return `${guarantee} was not tested (${withoutBrackets(cell?.reason ?? '')})`;
+    return `${guarantee} was not tested (${withoutBrackets(openingOf(cell?.reason ?? ''))})`;
   }
   const gaps = closable.length > 0 ? closable : all;
   const [largest] = [...groupBy(gaps, ({ reason }) => reason)].toSorted(([, a], [, b]) => b.length - a.length);
   if (!largest) return null;
   const [reason, own] = largest;
   const names = own.map(({ name }) => name);
-  return `${enumerate(names, 3)} ${names.length === 1 ? 'was' : 'were'} not tested (${withoutBrackets(reason)})`;
+  return `${enumerate(names, 3)} ${names.length === 1 ? 'was' : 'were'} not tested (${withoutBrackets(openingOf(reason))})`;
 }
 
 interface Gap {
