@@ -69,7 +69,7 @@ export interface AuditOptions extends Pick<EpisodesOptions, 'onGivenUp'> {
   readonly onNotice: (sentence: string) => void;
 }
 
-export interface Share extends Pick<PlannerOptions, 'triedBefore' | 'omitted'> {
+export interface Share extends Pick<PlannerOptions, 'triedBefore' | 'omitted' | 'hasOneJob'> {
   readonly seed: string;
   readonly shard: Shard;
   /** Of all shards together. */

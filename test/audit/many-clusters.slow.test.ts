@@ -13,7 +13,7 @@ const spaceOf = async system => (await survey(await subjectOf('', { seed: '1', s
 const etcd = await spaceOf('etcd');
 
 function episodesOf(space, { jobs, seed, budgetMs = 300_000, onEpisode = () => undefined }) {
-  const planner = new Planner(space, Random.fromSeed(seed), { budgetMs });
+  const planner = new Planner(space, Random.fromSeed(seed), { budgetMs, hasOneJob: jobs === 1 });
   Object.assign(planner, { jobs, beginsCalmly: true });
   const freeAtMs = Array.from({ length: jobs }, () => 0);
   const episodes = [];
@@ -66,6 +66,16 @@ test.each(['nats', 'zookeeper'])(
     fc.assert(property, { numRuns: 12 });
   },
 );
+
+test('with one job, the first elections take along every workload that can share their cluster', async () => {
+  const space = await spaceOf('nats');
+  const property = fc.property(fc.nat(), seed => {
+    const first = episodesOf(space, { jobs: 1, seed }).find(({ rounds }) => rounds);
+    const sharing = space.workloads.filter(({ group }) => group === first.workload.group);
+    expect(new Set(namesIn(first))).toEqual(new Set(sharing.map(({ name }) => name)));
+  });
+  fc.assert(property, { numRuns: 5 });
+});
 
 test('a workload whose faults never take effect gets one more try', async () => {
   const onEpisode = (episode, { breadth }) => {

@@ -69,6 +69,9 @@ export const electionTurns: TurnTable = {
   leaderless: usualRounds.toSpliced(1, 0, ...leaderlessRounds).filter(name => name !== 'rotation'),
 };
 
+/** One hang can take half of a short audit, so the first episode leaves no workload of its mix for later. */
+export const turnsOfOneJob: TurnTable = { ...electionTurns, first: { ...electionTurns.first, guests: Infinity } };
+
 export const procedureTurns: TurnTable = {
   first: { opening: [], seconds: 30, nodes: 'usual', load: 'crowded', guests: 2 },
   later: [

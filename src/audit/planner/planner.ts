@@ -8,7 +8,7 @@ import { Recipes } from '../recipes/recipes.ts';
 import { Breadth } from './breadth.ts';
 import { overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
-import { electionTurns, procedureTurns } from './election-turns.ts';
+import { electionTurns, procedureTurns, turnsOfOneJob } from './election-turns.ts';
 import { Elections } from './elections.ts';
 import { modified } from './modifiers.ts';
 import { priceOf, roundSources, type SourceName, shareOf, sourceNames } from './shares.ts';
@@ -29,6 +29,8 @@ export interface PlannerOptions {
   readonly triedBefore?: readonly string[];
   /** See `omitted.ts`. */
   readonly omitted?: readonly string[];
+  /** Whether `jobs` will never grow. @default false */
+  readonly hasOneJob?: boolean;
   /** @default there are none */
   readonly crashStates?: Source | undefined;
 }
@@ -86,7 +88,8 @@ export class Planner {
       !space.followsNemesis &&
       !omitted.includes('recipes');
     this.recipes = new Recipes(space, { shard, triedBefore });
-    this.elections = new Elections(electionTurns, this.random.fork('elections'), longestMs);
+    const turns = options.hasOneJob ? turnsOfOneJob : electionTurns;
+    this.elections = new Elections(turns, this.random.fork('elections'), longestMs);
     this.sources = {
       elections: this.elections,
       procedures: new Elections(procedureTurns, this.random.fork('procedures'), longestMs),

@@ -106,6 +106,7 @@ export async function planAudits(
     bails: Boolean(flags.bail),
     budgetMs,
     omitted,
+    hasOneJob: flags.jobs === 1,
   };
   const { nights } = readNights(flags.nights ?? join(flags.out, usualNightsFile));
   const pending = subjects.map((subject, at): PendingAudit => {
