@@ -1,12 +1,13 @@
 /**
  * The CPU time of `ordeal check FILE` from start to exit, beside Porcupine on the same file. Needs a build, Go, bash and GNU time.
  *
- *     node bench/checker/porcupine.mjs [--rounds 3] [--small]
+ *     node bench/checker/porcupine.mjs [--rounds 3] [--small] [--earlier BUILT_CHECKOUT]
  *
  * It takes the histories of 100,000 operations or more, or with `--small` the others. A wrong verdict ends the benchmark.
+ * `--earlier` adds a column for another build of ordeal.
  */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { compared, large } from './cold-cases.mjs';
 import { writeForeignHistory } from './histories.mjs';
@@ -16,33 +17,37 @@ import { buildPorcupine } from './rival.mjs';
 import { temporaryDirectory } from './temporary.mjs';
 
 const { values: options } = parseArgs({
-  options: { rounds: { type: 'string', default: '3' }, small: { type: 'boolean', default: false } },
+  options: {
+    rounds: { type: 'string', default: '3' },
+    small: { type: 'boolean', default: false },
+    earlier: { type: 'string' },
+  },
 });
 const directory = temporaryDirectory();
 const file = join(directory, 'history.jsonl');
 const porcupine = buildPorcupine(directory);
+const earlier = options.earlier === undefined ? [] : [[process.execPath, resolve(options.earlier, 'dist/ordeal.cjs')]];
 const limit = options.small ? 5 : 60;
 const cost = ({ seconds, megabytes }) => `${count(1_000 * seconds)} / ${count(megabytes)}`;
 
 const rows = (options.small ? compared.filter(spec => !large.includes(spec)) : large).map(compare);
 console.log(`${machine()}\n`);
-console.log(table(['History', 'Operations', 'Clients', 'ordeal (ms / MB)', 'Porcupine (ms / MB)', 'Ratio'], rows));
+const builds = ['ordeal (ms / MB)', ...earlier.map(() => 'Earlier (ms / MB)')];
+console.log(table(['History', 'Operations', 'Clients', ...builds, 'Porcupine (ms / MB)', 'Ratio'], rows));
 
 function compare(spec) {
   const model = modelOf[spec.kind];
-  const commands = [
-    [...ordeal, 'check', file, '--model', model],
-    [porcupine, '-verdict', '-timeout', '10m', '-model', model, file],
-  ];
+  const checks = [ordeal, ...earlier].map(build => [...build, 'check', file, '--model', model]);
+  const rival = [porcupine, '-verdict', '-timeout', '10m', '-model', model, file];
   // A short history of the same kind fills ordeal's code cache.
   writeForeignHistory({ ...spec, operations: Math.min(spec.operations, 10_000) }, file);
-  once(commands[0]);
+  for (const check of checks) once(check);
   writeForeignHistory(spec, file);
-  const [ours, theirs] = alternating(commands, { rounds: Number(options.rounds), limit });
+  const [theirs, ...ours] = alternating([rival, ...checks], { rounds: Number(options.rounds), limit });
   const isValid = spec.validity === 'valid';
-  assert.equal(ours.status, isValid ? 0 : 1, spec.name);
-  const cells = [spec.name, count(spec.operations), spec.clients, cost(ours)];
+  for (const { status } of ours) assert.equal(status, isValid ? 0 : 1, spec.name);
+  const cells = [spec.name, count(spec.operations), spec.clients, ...ours.map(cost)];
   if (theirs.isKilled) return [...cells, `Over ${limit} s`, ''];
   assert.equal(theirs.stdout.trim(), isValid ? 'valid' : 'invalid', spec.name);
-  return [...cells, cost(theirs), (ours.seconds / theirs.seconds).toFixed(2)];
+  return [...cells, cost(theirs), (ours[0].seconds / theirs.seconds).toFixed(2)];
 }
