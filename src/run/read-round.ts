@@ -30,6 +30,7 @@ export interface RoundStage extends ClientStage {
 export interface Round {
   readonly reads: readonly Invocation[];
   readonly threadsPerNode: number;
+  readonly timeoutMs: number;
   /** After so many failures in a row, a thread leaves its node alone until the next round: a silent one would take minutes for each. */
   readonly maxFailures: number;
   /** How many further parts of one response are read. A simulated node can return parts for ever without taking any time. */
@@ -44,6 +45,8 @@ export interface AskedRound {
   readonly nextProcess: ProcessId;
   /** This is `Infinity` if a read failed. */
   readonly slowestMs: number;
+  readonly slowestSuccessMs: number;
+  readonly hasTimeout: boolean;
   /** How long the slowest node took for its reads. A stall of this machine adds at most one timeout. */
   readonly busyMs: number;
   /** Whether the last response of some node is only a part. */
@@ -52,7 +55,7 @@ export interface AskedRound {
 
 export async function askEveryNode(stage: RoundStage, round: Round): Promise<AskedRound> {
   const { plan, workload, signal } = stage;
-  const { reads, threadsPerNode, maxFailures, maxParts, lastAnswers, isLate, firstProcess } = round;
+  const { reads, threadsPerNode, timeoutMs, maxFailures, maxParts, lastAnswers, isLate, firstProcess } = round;
   const asked = new Map<ProcessId, InvokeEvent>();
   const busyMs = new Map<NodeName, number>();
   const unfinished = new Set<NodeName>();
@@ -62,10 +65,11 @@ export async function askEveryNode(stage: RoundStage, round: Round): Promise<Ask
     reads
       .filter((_, at) => at % threadsPerNode === Math.floor(thread / plan.nodes.length))
       .map(read => ({ read, partsLeft: maxParts }));
-  let slowestMs = 0;
+  let [slowestMs, slowestSuccessMs, hasTimeout] = [0, 0, false];
   const nextProcess = await askClients(stage, {
     generator: eachThread(thread => untilSilent(toTheEnd(shareOf(thread), inTime), maxFailures)),
     threads: threadsPerNode * plan.nodes.length,
+    operationTimeoutMs: timeoutMs,
     isFailure: isSilent,
     isFinal: true,
     signal,
@@ -78,10 +82,12 @@ export async function askEveryNode(stage: RoundStage, round: Round): Promise<Ask
       const { node = null, f = '', key = null, value: input, time = 0 } = asked.get(event.process) ?? {};
       const tookMs = (event.time - time) / nanosPerMs;
       slowestMs = Math.max(slowestMs, isSilent(event) ? Infinity : tookMs);
+      hasTimeout ||= event.errorCode === 'timeout';
       if (node === null) return;
-      busyMs.set(node, (busyMs.get(node) ?? 0) + Math.min(tookMs, plan.operationTimeoutMs) / threadsPerNode);
+      busyMs.set(node, (busyMs.get(node) ?? 0) + Math.min(tookMs, timeoutMs) / threadsPerNode);
       stage.recovery?.evidence.seeResponse(node, event, time);
       if (event.type !== 'ok') return;
+      slowestSuccessMs = Math.max(slowestSuccessMs, tookMs);
       lastAnswers.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
       const read = { f, key, value: input };
       stage.accounts?.take(read, 'ok', event.value);
@@ -89,7 +95,8 @@ export async function askEveryNode(stage: RoundStage, round: Round): Promise<Ask
       else unfinished.add(node);
     },
   });
-  return { nextProcess, slowestMs, busyMs: Math.max(0, ...busyMs.values()), isUnfinished: unfinished.size > 0 };
+  const times = { slowestMs, slowestSuccessMs, busyMs: Math.max(0, ...busyMs.values()) };
+  return { ...times, nextProcess, hasTimeout, isUnfinished: unfinished.size > 0 };
 }
 
 type ReadOn = NonNullable<Workload['readOn']>;

@@ -29,6 +29,7 @@ import type { RoundOfCopies } from './own-copies.ts';
 import { askEveryNode, type Round, type RoundStage } from './read-round.ts';
 import { Agreement, type AgreementOptions, type FinalReadsEnd, type Gaps } from './recovery/agreement.ts';
 import { allowanceMs } from './recovery/allowances.ts';
+import { isWholeRead, WholeReadTimeouts } from './recovery/whole-reads.ts';
 
 export interface FinalReadsOptions extends RoundStage, AgreementOptions {
   readonly plan: RoundStage['plan'] & AgreementOptions['plan'];
@@ -82,6 +83,8 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
   let wanted: Wanted = { nodes: plan.nodes, reads: all, defers };
   const lastAnswers = createLastAnswers(workload.answers);
   const deadline = new Agreement(options, lastAnswers);
+  // In simulated time, the size of the data costs nothing.
+  const timeouts = !options.rounds && all.every(isWholeRead) ? new WholeReadTimeouts(plan.operationTimeoutMs) : null;
   let { firstProcess } = options;
   let { pauseMs } = limits;
   let [reads, skipped, lookedAt, carriedMs] = [all, 0, clock.now(), 0];
@@ -90,8 +93,10 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     const threadsPerNode = (areIndependent && options.threadsPerNode?.(reads.length)) || 1;
     const begunAt = clock.now();
     const isLate = () => clock.now() - begunAt >= allowanceMs(plan, 'silent-node') * nanosPerMs;
+    const timeoutMs = timeouts?.nextMs ?? plan.operationTimeoutMs;
     const round = { ...limits, reads: rotated(reads, skipped), threadsPerNode, lastAnswers, isLate, firstProcess };
-    const { nextProcess, busyMs, isUnfinished, ...asked } = await askEveryNode(options, round);
+    const { nextProcess, busyMs, isUnfinished, ...asked } = await askEveryNode(options, { ...round, timeoutMs });
+    timeouts?.seeRound(asked);
     firstProcess = nextProcess;
     // A node that failed is asked for other reads first, so that in the end it was asked for all of them.
     skipped += limits.maxFailures * threadsPerNode;
@@ -112,7 +117,8 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     missing = unansweredReads(lastAnswers, wanted);
     const isEarly = (options.recovery?.graceMs() ?? 0) > 0 && (missing > 0 || !plan.mayDiverge);
     const elapsedMs = isEarly ? 0 : (clock.now() - lookedAt) / nanosPerMs;
-    const countedMs = Math.min(elapsedMs, limits.maxFailures * plan.operationTimeoutMs + pauseMs);
+    const countedReads = timeoutMs > plan.operationTimeoutMs ? 1 : limits.maxFailures;
+    const countedMs = Math.min(elapsedMs, countedReads * plan.operationTimeoutMs + pauseMs);
     const durationMs = countedMs + carriedMs;
     // The rest of a long round counts only after the next one, because its first reads did not have that time. A new response restarts the wait.
     carriedMs = missing < missedBefore ? 0 : Math.max(0, Math.min(elapsedMs, busyMs) - countedMs);

@@ -5,10 +5,12 @@
  * that serve side by side.
  */
 import type { NodeName, ProcessId } from '../../base/names.ts';
+import { nanosPerMs } from '../../base/time.ts';
 import type { Backlog } from '../../generator/drain.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
+import { isWholeRead } from '../recovery/whole-reads.ts';
 import { Evidence } from '../rehearsal/evidence.ts';
 import { EarlierData } from './earlier-data.ts';
 import { Leaders } from './leaders.ts';
@@ -31,6 +33,8 @@ export class Activity {
   readonly earlier = new EarlierData();
   /** The result of the last successful final read. */
   lastFinalResult: unknown;
+  /** How long the last successful final read without a key took. */
+  lastWholeReadMs = 0;
   /** The functions invoked in the main phase, likewise. */
   readonly invoked = new Set<string>();
   /** Nodes that answered a final read, and whether they answered their latest one. */
@@ -99,7 +103,10 @@ export class Activity {
     const { node, f } = invocation;
     if (this.phase === 'final-reads' && (type === 'ok' || this.finalReaders.has(node)))
       this.finalReaders.set(node, type === 'ok');
-    if (this.phase === 'final-reads' && type === 'ok') this.lastFinalResult = value;
+    if (this.phase === 'final-reads' && type === 'ok') {
+      this.lastFinalResult = value;
+      if (isWholeRead(invocation)) this.lastWholeReadMs = (completion.time - invocation.time) / nanosPerMs;
+    }
     if (this.phase !== 'main') return;
     if (isWrite(invocation, this.readFunctions)) this.keys.see(invocation, { type, value });
     if (isWrite(invocation, [])) {

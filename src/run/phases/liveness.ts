@@ -27,6 +27,7 @@ import {
 } from '../liveness/quorum.ts';
 import { type Earlier, lastingChecks } from '../liveness/read-earlier.ts';
 import type { Recovery } from '../recovery/recovery.ts';
+import { timeoutAfterWholeRead } from '../recovery/whole-reads.ts';
 import { Asker, type Attempt } from '../self-test/asker.ts';
 import type { Rehearsal } from './rehearsal.ts';
 import type { FinalReads } from './final-reads.ts';
@@ -68,8 +69,9 @@ interface Proof {
  * leaves no record.
  */
 export async function checkLiveness(started: StartedRun, inputs: Inputs): Promise<PhaseResult> {
-  const run = { ...started, signal: inputs.healed.recovery.signal };
-  const { plan, open, recorder, activity, clock, signal } = run;
+  const operationTimeoutMs = timeoutAfterWholeRead(started.plan.operationTimeoutMs, started.activity.lastWholeReadMs);
+  const run = { ...started, plan: { ...started.plan, operationTimeoutMs }, signal: inputs.healed.recovery.signal };
+  const { open, recorder, activity, clock, signal } = run;
   const lastAttempts = new Map<NodeName, Attempt>();
   await using asker = new Asker({
     connect: open.connect.bind(open),
@@ -77,7 +79,7 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
     recorder: null,
     clock,
     signal,
-    operationTimeoutMs: plan.operationTimeoutMs,
+    operationTimeoutMs,
     onAttempt(attempt) {
       activity.evidence.take(attempt);
       lastAttempts.set(attempt.node, attempt);

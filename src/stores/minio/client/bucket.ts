@@ -95,11 +95,12 @@ export class Bucket implements AsyncDisposable {
   }
 
   /** Every key with the prefix. Rejects unless the store marks a page as the last one. */
-  async list(prefix: string, pageSize: string): Promise<readonly string[]> {
+  async list(prefix: string, pageSize: string, onPage?: () => void): Promise<readonly string[]> {
     const keys: string[] = [];
     const tokens = new Set<string>();
     for (let position = {}; ; ) {
       const page = await this.page({ prefix, 'max-keys': pageSize, ...position });
+      onPage?.();
       for (const object of (page['Contents'] ?? []) as readonly JsonObject[]) keys.push(String(object['Key']));
       if (page['IsTruncated'] === 'false') return keys;
       const token = page['NextContinuationToken'];

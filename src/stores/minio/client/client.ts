@@ -52,7 +52,7 @@ const cas = redirectable(async (options, { key, value }) => {
 /** Names and bodies are often stored by different services, so a final read returns the bodies. */
 const list = redirectable(async (options, _, context) => {
   const prefix = objectKey(options, '');
-  const keys = await options.connection.list(prefix, options.pageSize);
+  const keys = await options.connection.list(prefix, options.pageSize, () => context?.final?.onProgress());
   if (!context?.final)
     return { type: 'ok', value: keys.map(key => (key.startsWith(prefix) ? parsed(key.slice(prefix.length)) : key)) };
   const bodies: unknown[] = [];

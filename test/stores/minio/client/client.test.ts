@@ -75,7 +75,7 @@ test.each<[string, Answer, object]>([
 ])('a final read of a set shows that a listed body %s', async (_, body, expected) => {
   let steps = 0;
   const { completion } = await ask(list, [page([1, 2]), [200, '1'], body], { onProgress: () => void steps++ });
-  expect([completion, steps]).toEqual([expected, 2]);
+  expect([completion, steps]).toEqual([expected, 3]);
 });
 
 test('a listing continues after a full page', async () => {
