@@ -22,7 +22,7 @@ export interface ProbeOptions extends Pick<ProbeObservations, 'visibility'> {
   readonly writers: readonly NodeName[];
   /** The node most likely to accept a write comes first. */
   readonly nodes: readonly NodeName[];
-  /** Must resolve within `operationTimeoutMs`, apart from connecting. `stop` ends it early. */
+  /** Must resolve within `operationTimeoutMs`, apart from connecting and large reads. `stop` ends it early. */
   readonly send: (node: NodeName, invocation: Invocation, stop?: AbortSignal) => Promise<Completion>;
   /** Returns a new number on each call. */
   readonly fresh: () => number;

@@ -83,8 +83,9 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
   let wanted: Wanted = { nodes: plan.nodes, reads: all, defers };
   const lastAnswers = createLastAnswers(workload.answers);
   const deadline = new Agreement(options, lastAnswers);
-  // In simulated time, the size of the data costs nothing.
-  const timeouts = !options.rounds && all.every(isWholeRead) ? new WholeReadTimeouts(plan.operationTimeoutMs) : null;
+  // The size of the data costs nothing in simulated time, and little if it comes in parts.
+  const canBeSlow = !options.rounds && !workload.readOn && all.every(isWholeRead);
+  const timeouts = canBeSlow ? new WholeReadTimeouts(plan.operationTimeoutMs) : null;
   let { firstProcess } = options;
   let { pauseMs } = limits;
   let [reads, skipped, lookedAt, carriedMs] = [all, 0, clock.now(), 0];

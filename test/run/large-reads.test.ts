@@ -43,3 +43,17 @@ test.each([
 test('reads of single keys keep their timeout', async () => {
   expect((await runSlowly(healthy, [1, 1, 300], { workload: 'lww-map' })).violations).toEqual(['no-answer']);
 });
+
+test('slow reads give writes no more time', async () => {
+  const clock = new FakeClock();
+  const slow = reference => {
+    const respond = healthy(reference);
+    return request => {
+      const response = respond(request);
+      const isSlow = request.writes ? request.phase === 'liveness' : request.hit;
+      return isSlow ? sleep(clock, 300).then(() => response) : response;
+    };
+  };
+  const run = await runStore(slow, { workload: 'g-set', rate: 50, convergeWithin: '1s', clock });
+  expect(run.violations).toEqual(['writes-unavailable']);
+});

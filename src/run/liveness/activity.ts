@@ -33,8 +33,8 @@ export class Activity {
   readonly earlier = new EarlierData();
   /** The result of the last successful final read. */
   lastFinalResult: unknown;
-  /** How long the last successful final read without a key took. */
-  lastWholeReadMs = 0;
+  /** By function: how long the last successful final read without a key took. */
+  readonly wholeReadsMs = new Map<string, number>();
   /** The functions invoked in the main phase, likewise. */
   readonly invoked = new Set<string>();
   /** Nodes that answered a final read, and whether they answered their latest one. */
@@ -105,7 +105,7 @@ export class Activity {
       this.finalReaders.set(node, type === 'ok');
     if (this.phase === 'final-reads' && type === 'ok') {
       this.lastFinalResult = value;
-      if (isWholeRead(invocation)) this.lastWholeReadMs = (completion.time - invocation.time) / nanosPerMs;
+      if (isWholeRead(invocation)) this.wholeReadsMs.set(f, (completion.time - invocation.time) / nanosPerMs);
     }
     if (this.phase !== 'main') return;
     if (isWrite(invocation, this.readFunctions)) this.keys.see(invocation, { type, value });

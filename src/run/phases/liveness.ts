@@ -69,9 +69,8 @@ interface Proof {
  * leaves no record.
  */
 export async function checkLiveness(started: StartedRun, inputs: Inputs): Promise<PhaseResult> {
-  const operationTimeoutMs = timeoutAfterWholeRead(started.plan.operationTimeoutMs, started.activity.lastWholeReadMs);
-  const run = { ...started, plan: { ...started.plan, operationTimeoutMs }, signal: inputs.healed.recovery.signal };
-  const { open, recorder, activity, clock, signal } = run;
+  const run = { ...started, signal: inputs.healed.recovery.signal };
+  const { plan, open, recorder, activity, clock, signal } = run;
   const lastAttempts = new Map<NodeName, Attempt>();
   await using asker = new Asker({
     connect: open.connect.bind(open),
@@ -79,7 +78,8 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
     recorder: null,
     clock,
     signal,
-    operationTimeoutMs,
+    operationTimeoutMs: plan.operationTimeoutMs,
+    timeoutMsOf: ({ f }) => timeoutAfterWholeRead(plan.operationTimeoutMs, activity.wholeReadsMs.get(f) ?? 0),
     onAttempt(attempt) {
       activity.evidence.take(attempt);
       lastAttempts.set(attempt.node, attempt);

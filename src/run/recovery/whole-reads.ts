@@ -16,7 +16,7 @@ export function isWholeRead({ key }: Pick<Invocation, 'key'>): boolean {
   return (key ?? null) === null;
 }
 
-/** For requests that follow a whole read which succeeded after `tookMs`. */
+/** For a whole read that has succeeded after `tookMs` before. */
 export function timeoutAfterWholeRead(operationTimeoutMs: number, tookMs: number): number {
   return Math.min(longest * operationTimeoutMs, Math.max(operationTimeoutMs, Math.round(margin * tookMs)));
 }

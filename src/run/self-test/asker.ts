@@ -24,6 +24,8 @@ export interface AskerOptions {
   readonly recorder: OperationRecorder | null;
   readonly clock: Clock;
   readonly operationTimeoutMs: number;
+  /** @default `operationTimeoutMs` for every request */
+  readonly timeoutMsOf?: (invocation: Invocation) => number;
   readonly signal: AbortSignal;
   /** Sees every outcome, and may throw. */
   readonly onCompletion?: (completion: Completion, node: NodeName) => void;
@@ -108,7 +110,7 @@ export class Asker implements AsyncDisposable {
   }
 
   private async carryOut(asking: Asking, invocation: Invocation, signal: AbortSignal) {
-    const { clock, operationTimeoutMs, recorder } = this.options;
+    const { clock, operationTimeoutMs, timeoutMsOf, recorder } = this.options;
     try {
       asking.client ??= await this.noteStart(asking, this.connect(asking.node, asking.process));
     } catch (error) {
@@ -116,7 +118,12 @@ export class Asker implements AsyncDisposable {
       return { completion: failedToConnect(error), isLate: false };
     }
     const { client } = asking;
-    const answering = { clock, signal, deadlineMs: operationTimeoutMs, what: invocation.f };
+    const answering = {
+      clock,
+      signal,
+      deadlineMs: timeoutMsOf?.(invocation) ?? operationTimeoutMs,
+      what: invocation.f,
+    };
     try {
       const completion = await withDeadline(answering, async (stop, outsideDeadline) => {
         const untimed: Untimed = start => outsideDeadline(this.noteStart(asking, start));
