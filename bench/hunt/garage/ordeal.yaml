@@ -4,7 +4,8 @@ system:
   image: garage-store
   nodes: 5
   tolerates: 1
-  command: [garage, server]
+  # Garage saves its peers once a minute. Without discovery, nodes that all restart before that never meet again.
+  command: [sh, -c, 'garagectl discover n1 n2 n3 n4 n5 & exec garage server']
   files:
     /etc/garage.toml: |
       metadata_dir = "/data/meta"
@@ -42,8 +43,9 @@ system:
     user: GK000000000000000000000001
     password: '0000000000000000000000000000000000000000000000000000000000000002'
   workloads: [g-set, lww-map]
-workload: g-set
-# A node tries to reach a lost peer again after 30 s, and waits longer each time.
+workload: lww-map
+# A node tries to reach a lost peer again after 30 s, and waits longer each time. An object on one replica may be missing from
+# listings until anti-entropy runs, every ten minutes, so `g-set` needs more than this.
 converge-within: 2m
 claims:
   except:
