@@ -137,7 +137,7 @@ function copyTypes() {
     });
     mkdirSync(dirname(targetOf(file)), { recursive: true });
     // The inferred types of schemas are nested so deeply that most of their bytes are indentation.
-    writeFileSync(targetOf(file), withShortImports(text).replaceAll(/^(?: {4}){2,}/gm, '\t'));
+    writeFileSync(targetOf(file), withShortImports(text).replaceAll(/^(?: {4})+/gm, '\t'));
   }
 }
 
@@ -153,11 +153,15 @@ function withShortImports(text) {
 
 function writeLicences(bundled) {
   const folders = new Set(bundled.flatMap(path => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
-  const texts = Array.from(folders, folder => {
+  // Many packages have the same text.
+  const namesByText = new Map();
+  for (const folder of folders) {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     const file = readdirSync(folder).find(entry => /^licen[cs]e/i.test(entry));
-    return `${name} ${version} (${license})\n\n${file ? readFileSync(join(folder, file), 'utf8').trim() : ''}`.trim();
-  });
+    const text = file ? readFileSync(join(folder, file), 'utf8').trim() : '';
+    namesByText.set(text, [...(namesByText.get(text) ?? []), `${name} ${version} (${license})`]);
+  }
+  const texts = Array.from(namesByText, ([text, names]) => `${names.join('\n')}\n\n${text}`.trim());
   const title = 'This package contains code from the following packages.';
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', `${[title, ...texts].join(`\n\n${'-'.repeat(80)}\n\n`)}\n`);
 }
@@ -168,6 +172,9 @@ function writeManifest() {
   for (const field of ['files', 'scripts', 'allowScripts', 'dependencies', 'devDependencies']) delete manifest[field];
   writeFileSync('dist/package.json', `${JSON.stringify(manifest, null, 2).replaceAll('./dist/', './')}\n`);
   for (const path of documents) cpSync(path, join('dist', path), { recursive: true });
+  // Only editors read it, and the package of a clone has it twice.
+  const schema = 'dist/docs/ordeal.schema.json';
+  writeFileSync(schema, `${JSON.stringify(JSON.parse(readFileSync(schema, 'utf8')))}\n`);
 }
 
 /** Makes `npx ordeal` work in a clone. */
