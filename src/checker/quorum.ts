@@ -20,7 +20,6 @@ const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
   'no-write': 'no write completed',
   unreadable: 'earlier data could not be read',
   lost: 'earlier data was missing or had changed',
-  unwritable: 'some keys accepted no write',
 };
 
 export function checkQuorum({ basis, turns, skipped, unread, unrecovered }: QuorumRecord): QuorumResult {
@@ -78,7 +77,8 @@ function minoritiesIn(turns: readonly QuorumTurn[]): string {
 }
 
 /** Data that vanished is shown with its key, whether or not that fails the run. */
-function describe({ paused, result, attempts }: QuorumTurn): string {
+function describe({ paused, result, affects, attempts }: QuorumTurn): string {
+  const words = affects === 'keys' ? 'some keys accepted no write' : inWords[result];
   const read = result === 'lost' && attempts.find(attempt => attempt.result === 'stale');
-  return `with ${enumerate(paused)} paused, ${inWords[result]}${read ? `: on ${read.node}, ${read.exchange}` : ''}`;
+  return `with ${enumerate(paused)} paused, ${words}${read ? `: on ${read.node}, ${read.exchange}` : ''}`;
 }

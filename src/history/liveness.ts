@@ -75,8 +75,8 @@ export function unmetChecks({ visibility, serving, checks }: Omit<ProbeObservati
 export const quorumModes = ['required', 'auto', 'off'] as const;
 export type QuorumMode = (typeof quorumModes)[number];
 
-/** `no-write`: a new write was not accepted or not shown. `unreadable` and `lost` are about the earlier data, `unwritable` about some new keys. */
-export const turnResults = ['ok', 'no-write', 'unreadable', 'lost', 'unwritable'] as const;
+/** `no-write`: a new write was not accepted or not shown. `unreadable` and `lost` are about the earlier data. */
+export const turnResults = ['ok', 'no-write', 'unreadable', 'lost'] as const;
 
 /** One step of the quorum proof: the store is probed while a minority is paused. */
 export interface QuorumTurn {
@@ -84,6 +84,8 @@ export interface QuorumTurn {
   /** The rest of their group, by default the smallest majority. */
   readonly needed: readonly NodeName[];
   readonly result: (typeof turnResults)[number];
+  /** With `no-write`: other keys accepted a write. */
+  readonly affects?: 'keys';
   /** The attempts at the step that failed. */
   readonly attempts: readonly ProbeAttempt[];
 }

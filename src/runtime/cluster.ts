@@ -90,8 +90,6 @@ export const allCapabilities = [
   'maintenance',
   /** A node can be forced to catch up by a snapshot. */
   'snapshot-transfer',
-  /** The leader is known, and can be asked to hand over. */
-  'transfer-leadership',
   /** A node is a Kubernetes pod, which returns with its data. */
   'delete-pod',
   'evict-pod',
@@ -412,7 +410,7 @@ export function withFaultsOn(allowed: readonly NodeName[], groups: readonly Node
 }
 
 /** What faults can do to a cluster. With groups, `capabilities` holds what they can do to at least one. */
-export type AvailableFaults = Pick<Cluster, 'capabilities' | 'missing' | 'groups' | 'tasks'>;
+export type AvailableFaults = Pick<Cluster, 'capabilities' | 'missing' | 'groups' | 'tasks' | 'transfersLeadership'>;
 
 export interface ClusterGroup extends NodeGroup, Pick<Cluster, 'capabilities' | 'missing'> {}
 
@@ -469,6 +467,8 @@ export interface Cluster extends AsyncDisposable {
   readonly hold?: () => Hold;
   /** The names of the maintenance tasks of all nodes. */
   readonly tasks?: readonly string[];
+  /** Whether the leader is known, and a task asks it to hand over. @default false */
+  readonly transfersLeadership?: boolean;
   readonly capabilities: ReadonlySet<Capability>;
   /** For capabilities that are missing: the reason, where it is known. */
   readonly missing?: ReadonlyMap<Capability, string>;

@@ -104,7 +104,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   clients: ['pause-clients'],
   shards: ['move-shards'],
   kubernetes: ['delete-pod', 'evict-pod'],
-  maintenance: ['maintenance', 'snapshot-transfer', 'transfer-leadership'],
+  maintenance: ['maintenance', 'snapshot-transfer'],
 };
 
 const mebibyte = 1024 ** 2;
@@ -251,6 +251,10 @@ export class FakeCluster implements Cluster {
   }
 
   /** Adds controls and their capabilities. */
+  get transfersLeadership(): boolean {
+    return this.capabilities.has('maintenance');
+  }
+
   with(...controls: readonly Control[]): this {
     for (const control of controls) this.add(control);
     this.capabilities = new Set([...this.capabilities, ...controls.flatMap(control => bringing[control])]);

@@ -134,6 +134,14 @@ test('the quorum proof reads the earlier data before the sample is written', asy
   expect((await runStore(healthy, options)).verdict).toBe('pass');
 });
 
+test('a required quorum proof fails if one shard accepts no write during a turn', async () => {
+  const store = failing((key, { paused, phase }) => phase === 'liveness' && paused.includes('n2') && key % 16 === 5);
+  const run = await runStore(store, { ...brief, quorum: 'required' });
+  expect(run.exit).toBe(1);
+  expect(run.liveness.summary).toContain('with n2 paused, some keys accepted no write');
+  expect((await runStore(store, { ...brief, quorum: 'auto' })).verdict).toBe('pass');
+});
+
 test.each([false, true])('a slow store gets as wide a sample as a quick one; in an audit: %s', async isExploratory => {
   const [written, clock] = [new Set(), new FakeClock()];
   const slow = reference => {

@@ -45,6 +45,8 @@ export async function tryFault(
     const why = [...new Set(missing.flatMap(need => cluster.missing?.get(need) ?? []))].join('; ');
     return ['skipped', `${kind.name}: not available here${why === '' ? '' : `: ${why}`}`];
   }
+  const lack = kind.unavailable?.(parameters, cluster);
+  if (lack) return ['skipped', `${kind.name}: this cluster ${lack}`];
   const fault = kind.prepare(
     {
       cluster,

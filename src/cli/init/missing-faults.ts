@@ -3,8 +3,10 @@ import { bestCapabilities } from '../../orchestrator/applicable/capabilities.ts'
 import { catalogueMoves } from '../../orchestrator/applicable/moves.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { transferLeadership } from '../../fault/kinds/transfer-leadership.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { Capability } from '../../runtime/cluster.ts';
+import { transferTask } from '../../runtime/maintenance.ts';
 
 const data = 'data: /path/to/data';
 const membership = 'membership: {list: COMMAND, remove: COMMAND, add: COMMAND, spares: true}';
@@ -22,7 +24,6 @@ const lines: Readonly<Partial<Record<Capability, string>>> = {
   backup: 'backup: {take: COMMAND, restore: COMMAND}',
   clock: 'image: IMAGE',
   maintenance: 'maintenance: {tasks: {compact: COMMAND}}',
-  'transfer-leadership': 'maintenance: {tasks: {transfer-leadership: COMMAND}}',
   'move-shards': 'maintenance: {move-shard: {owner: COMMAND, command: COMMAND}}',
   'snapshot-transfer': 'maintenance: {snapshot-transfer: {command: COMMAND, log: TEXT}}',
 };
@@ -30,8 +31,10 @@ const lines: Readonly<Partial<Record<Capability, string>>> = {
 /** As lines of output. */
 export function missingFaults(planned: PlannedRun): readonly string[] {
   const { plan, system } = planned;
-  const available = bestCapabilities(planned)?.capabilities ?? new Set();
+  const { capabilities: available = new Set(), transfersLeadership } = bestCapabilities(planned) ?? {};
   const kinds = [...groupBy(catalogueMoves(planned), ({ kind }) => kind)].flatMap(([kind, moves]) => {
+    if (kind === transferLeadership.name && !transfersLeadership)
+      return [{ kind, line: `maintenance: {tasks: {${transferTask}: COMMAND}}` }];
     const lacking = moves.map(({ aim }) =>
       faultKind(kind, planned.faults)
         .needs(aim.parameters)

@@ -28,7 +28,11 @@ export const transferLeadership: FaultKind = {
   forgets: 'nothing',
   schema,
   defaultTarget: () => 'primaries',
-  needs: () => ['transfer-leadership'],
+  needs: () => ['maintenance'],
+  unavailable: (_, { transfersLeadership }) =>
+    transfersLeadership
+      ? null
+      : 'cannot transfer its leadership: set maintenance.tasks.transfer-leadership and primary',
   impossible: (_, nodeCount) => (nodeCount < 2 ? 'there is no other node to lead' : null),
   prepare: (context, parameters) => transferFault(context, schema.parse(parameters).everyMs),
 };
@@ -88,7 +92,7 @@ function transferFault(context: FaultContext, everyMs: number): Fault {
 
 async function transfer(context: FaultContext, signal: AbortSignal): Promise<{ from: NodeName; to: string }> {
   const { cluster, store, clock, random, target, targets } = context;
-  const control = present(cluster.maintenance, 'the cluster has the capability transfer-leadership');
+  const control = present(cluster.maintenance, 'the cluster has the capability maintenance');
   const leadersAmong = async (nodes: readonly NodeName[]): Promise<readonly NodeName[]> =>
     ((await store?.leaders()) ?? []).filter(node => nodes.includes(node));
   const [from] = random.shuffle(await leadersAmong(aimsAtLeader(target) ? scopeOf(context).flat() : targets));

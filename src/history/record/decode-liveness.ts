@@ -52,11 +52,12 @@ function decodeKeys(keys: Members): NonNullable<LivenessRecord['keys']> {
 function decodeQuorum(quorum: Members): QuorumRecord {
   quorum.only(['basis', 'turns', 'skipped', 'unrecovered', 'cuts', 'unread']);
   const turns = objectsIn(quorum, 'turns').map(turn => {
-    turn.only(['paused', 'needed', 'result', 'attempts']);
+    turn.only(['paused', 'needed', 'result', 'affects', 'attempts']);
     return {
       paused: turn.strings('paused'),
       needed: turn.strings('needed'),
       result: turn.oneOf('result', turnResults),
+      ...('affects' in turn.raw && { affects: turn.oneOf('affects', ['keys'] as const) }),
       attempts: decodeAttempts(turn, 'attempts'),
     };
   });

@@ -3,13 +3,13 @@ import type { PlannedRun } from '../../run/plan.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { bestCapabilities } from './capabilities.ts';
 
-const procedures = ['members', 'transfer-leadership', 'move-shards'] as const;
+const procedures = ['members', 'move-shards'] as const;
 
 export function lacksProcedures(planned: PlannedRun): boolean {
   const { plan, system } = planned;
   const nodes = plan.groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? plan.nodes;
   // ordeal runs procedures only on clusters that it has started.
   if (!('described' in plan.system) || plan.attach !== undefined || isShared(system) || nodes.length < 2) return false;
-  const available = bestCapabilities(planned)?.capabilities;
-  return !procedures.some(each => available?.has(each));
+  const available = bestCapabilities(planned);
+  return !available?.transfersLeadership && !procedures.some(each => available?.capabilities.has(each));
 }

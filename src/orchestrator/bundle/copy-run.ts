@@ -9,7 +9,7 @@ import { mapTexts } from '../../base/secrets/secrets.ts';
 import { readArrivals } from '../../report/run-report/logs/arrivals.ts';
 import { linesOf } from '../../report/run-report/logs/blocks.ts';
 import { makeFolder } from '../../run/make-folder.ts';
-import { type RunDirectory, writeJson } from '../../run/run-directory.ts';
+import { exchangesFile, type RunDirectory, writeJson } from '../../run/run-directory.ts';
 import { withoutPrintedSecrets } from '../evidence/literal-secrets.ts';
 import { privateKeyFilter } from '../evidence/private-keys.ts';
 import { isFile, isWithin } from './project.ts';
@@ -32,7 +32,7 @@ export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean 
     const withoutKeys = privateKeyFilter();
     return line => scrubPrinted(withoutKeys(line));
   };
-  for (const file of [from.verdict, from.policy, from.cases, from.host, from.environment, from.exchanges].filter(
+  for (const file of [from.verdict, from.policy, from.cases, from.host, from.environment, exchangesFile(from)].filter(
     isFile,
   ))
     writeFileSync(places(basename(file)).target, inJson(scrubPrinted)(readFileSync(file, 'utf8')));

@@ -8,7 +8,7 @@ import { type ExchangeLog, keptBytes, type RawExchange, type RawMessage } from '
 import type { ShownExchange, ShownMessage, ShownOperation } from '../../report/data.ts';
 import { credentialHeader } from '../../run/password.ts';
 import type { Plan } from '../../run/plan.ts';
-import { type RunDirectory, writeJson } from '../../run/run-directory.ts';
+import { exchangesFile, type RunDirectory, writeJson } from '../../run/run-directory.ts';
 import { withoutPrintedSecrets } from './literal-secrets.ts';
 import { redactorFor } from './redaction.ts';
 
@@ -30,7 +30,7 @@ const enoughCharacters = 512 * 1024;
 export function saveExchanges(log: ExchangeLog, saving: Saving): void {
   if (log.bytes === 0 || saving.judgement.operations.length === 0) return;
   try {
-    writeJson(saving.directory.exchanges, { version: formatVersion, operations: shownOperations(log, saving) });
+    writeJson(exchangesFile(saving.directory), { version: formatVersion, operations: shownOperations(log, saving) });
   } catch (error) {
     saving.onNotice?.(`the requests and responses could not be saved: ${reasonOf(error)}`);
   }

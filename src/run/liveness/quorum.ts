@@ -285,5 +285,5 @@ async function probeWithout(
   const failures = new Map(earlier.flatMap((each, at) => (outcomes[at] ? [[each, outcomes[at]] as const] : [])));
   const worst = outcomes.find(each => each?.result === 'lost') ?? outcomes.find(each => each !== null) ?? passed;
   const rejected = isRequired && worst === passed ? await writeNewKeys(options) : [];
-  return rejected.length > 0 ? { result: 'unwritable', attempts: rejected } : { ...worst, failures };
+  return rejected.length > 0 ? { result: 'no-write', affects: 'keys', attempts: rejected } : { ...worst, failures };
 }

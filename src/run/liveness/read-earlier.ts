@@ -10,7 +10,7 @@ export interface Earlier {
   readonly checks: readonly ProbeCheck[];
 }
 
-export type Outcome = Pick<QuorumTurn, 'result' | 'attempts'>;
+export type Outcome = Pick<QuorumTurn, 'result' | 'affects' | 'attempts'>;
 
 interface Patience {
   readonly deadlineMs: number;

@@ -70,6 +70,7 @@ export function groupedCapabilities({
   const offersOf = (nodes: readonly NodeName[]) => nodes.flatMap(node => maintained?.get(node) ?? []);
   const movesShards = (nodes: readonly NodeName[]): boolean => offersOf(nodes).some(offer => offer.movesShards);
   const tasks = [...new Set(offersOf([...specs.keys()]).flatMap(offer => offer.tasks))];
+  const transfersLeadership = offersOf([...specs.keys()]).some(offer => offer.transfersLeadership);
   const of = (nodes: readonly NodeName[], hasClients: boolean): Available =>
     clusterCapabilities({
       ...options,
@@ -80,12 +81,12 @@ export function groupedCapabilities({
       hasShards: movesShards([...specs.keys()]) ? movesShards(nodes) : options.hasShards && hasClients,
       without: { ...withoutFunctions(nodes.map(node => untraced?.get(node))), ...options.without },
     });
-  if (!groups) return { ...of([...specs.keys()], true), tasks };
+  if (!groups) return { ...of([...specs.keys()], true), tasks, transfersLeadership };
   const each = withFaultsOn([...specs.keys()], groups).map(group => ({ ...group, ...of(group.nodes, group.clients) }));
   const faulted = each.filter(({ faults }) => faults);
   const capabilities = new Set(faulted.flatMap(group => [...group.capabilities]));
   const missing = faulted.flatMap(group => [...group.missing]).filter(([name]) => !capabilities.has(name));
-  return { capabilities, missing: new Map(missing), groups: each, tasks };
+  return { capabilities, missing: new Map(missing), groups: each, tasks, transfersLeadership };
 }
 
 function withoutFunctions(reasons: readonly (string | null | undefined)[]): CapabilityOptions['without'] {
@@ -130,11 +131,6 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
       'snapshot-transfer',
       offers.some(offer => offer.transfersSnapshots),
       'the system does not define how to force one: set maintenance.snapshot-transfer',
-    ],
-    [
-      'transfer-leadership',
-      offers.some(offer => offer.transfersLeadership),
-      'it needs a command, and roles to prove it: set maintenance.tasks.transfer-leadership and primary',
     ],
   ];
   const possible: readonly Capability[] = [

@@ -91,6 +91,7 @@ export class DockerCluster implements Cluster {
   readonly shards?: ShardControl;
   readonly maintenance?: MaintenanceControl;
   readonly tasks: readonly string[];
+  readonly transfersLeadership: boolean;
   capabilities: ReadonlySet<Capability>;
   missing: ReadonlyMap<Capability, string>;
   /** Includes the wait for the nodes that one depends on. */
@@ -203,6 +204,7 @@ export class DockerCluster implements Cluster {
     this.capabilities = available.capabilities;
     this.missing = available.missing;
     this.tasks = available.tasks ?? [];
+    this.transfersLeadership = available.transfersLeadership ?? false;
     if (available.groups) this.groups = available.groups;
     this.holds = this.createHolds(options);
     if (options.attach === undefined) this.hold = () => this.holds.add();

@@ -34,3 +34,12 @@
     - value.queue.ownCheckers.at-least-once.anomalies.length 3 -> 4
     - value.ownCheckers.at-least-once.anomalies.length 3 -> 4
   count: 2
+- changelog: An incident begins at the last read that showed the data
+  cases: values/judge/*
+  change:
+    - value.diagnosis.findings.linearizable.cases.incident.from 731826098 -> 1130917631; value.diagnosis.findings.linearizable.cases.incident.to 5081824289 -> 2267535474; value.diagnosis.findings.linearizable.cases.incident.from 2364947199 -> 2543571629; value.diagnosis.findings.linearizable.cases.incident.to 5062039846 -> 5060159280; value.diagnosis.findings.linearizable.cases.incident.from 2451281492 -> 2593063186; value.diagnosis.findings.linearizable.cases.incident.to 5138956150 -> 5092183447
+    - value.diagnosis.findings.linearizable.cases.incident.from 2713373684 -> 2856648870
+    - value.diagnosis.findings.cases.incident.from 3015964091 -> 3209979895
+    - value.diagnosis.findings.linearizable.cases.incident.from 900 -> 1500
+    - value.diagnosis.findings.linearizable.cases.incident.from 700 -> 500
+  count: 5

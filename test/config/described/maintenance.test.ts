@@ -38,9 +38,9 @@ test.each([
   ['redis', true],
   ['memcached', false],
 ])('a transfer of leadership needs roles, which the client %s has: %s', (client, hasRoles) => {
-  const { tasks, capabilities } = availableWith('{tasks: {transfer-leadership: x}}', client);
+  const { tasks, transfersLeadership } = availableWith('{tasks: {transfer-leadership: x}}', client);
   expect(tasks).toEqual(['transfer-leadership']);
-  expect(capabilities.has('transfer-leadership')).toBe(hasRoles);
+  expect(transfersLeadership).toBe(hasRoles);
 });
 
 test.each([

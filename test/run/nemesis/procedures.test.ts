@@ -62,8 +62,11 @@ test('a few schedules have every procedure with each fault in both orders, and s
 });
 
 test('only the procedures that the store offers are planned, and a store without any is rejected', () => {
-  const kinds = planned(1, 3, offering('transfer-leadership')).flatMap(each => (procedureOf(each) ? each.kind : []));
-  expect(new Set(kinds)).toEqual(new Set(['transfer-leadership']));
+  const kindsWith = more => new Set(planned(1, 3, more).flatMap(each => (procedureOf(each) ? each.kind : [])));
+  const { available } = offering('maintenance');
+  expect(kindsWith({ available })).toEqual(new Set(['maintenance']));
+  const transferring = { available: { ...available, transfersLeadership: true } };
+  expect(kindsWith(transferring)).toEqual(new Set(['maintenance', 'transfer-leadership']));
   expect(() => planned(1, 3, offering())).toThrow(expect.objectContaining({ code: 'FAULT_IMPOSSIBLE' }));
 });
 
@@ -129,7 +132,6 @@ test.each([
 /** n1 leads until the other fault deposes it. A command that works hands over 50 ms later. */
 async function transferDuring(other, { works, endMs }) {
   const cluster = everything();
-  cluster.capabilities = new Set([...cluster.capabilities, 'transfer-leadership']);
   let leader = 'n1';
   const transfer = fault({ kind: 'transfer-leadership', target: 'primaries', endMs, interleaves });
   const schedule = [transfer, { ...other, id: 2, beginMs: 110, endMs: endMs + 25, interleaves }];

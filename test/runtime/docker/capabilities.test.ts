@@ -35,7 +35,6 @@ test('what is missing has a reason, and the overlay is named where it would help
     spares: mentioning('membership.spares'),
     backup: mentioning('backup'),
     maintenance: mentioning('maintenance.tasks'),
-    'transfer-leadership': mentioning('maintenance.tasks.transfer-leadership'),
     'snapshot-transfer': mentioning('maintenance.snapshot-transfer'),
     'delete-pod': mentioning('Kubernetes'),
     'evict-pod': mentioning('Kubernetes'),

@@ -72,7 +72,6 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   backup: 'the data of a running cluster is not touched',
   maintenance: 'the data of a running cluster is not touched',
   'snapshot-transfer': 'the data of a running cluster is not touched',
-  'transfer-leadership': 'the tasks of a running cluster are not run',
   'move-shards': 'the data could not be moved back if ordeal were killed meanwhile',
   clock: 'the clock of a running cluster is not touched',
   strobe: 'the clock of a running cluster is not touched',
