@@ -24,9 +24,9 @@ export async function firstRun(flags: RunFlags): Promise<ExitCode> {
   return exit;
 }
 
-function closingText({ got, run }: CaseOutcome): string {
+function closingText({ isClean, run }: CaseOutcome): string {
   const stakes = run?.facts.stakes;
-  if (got !== 'pass' || !stakes) return '';
+  if (!isClean || !stakes) return '';
   const story = [
     `ordeal started a small Raft store, cut its leader off from the other nodes ${times(stakes.partitions)}, and killed leaders in between.`,
     `Clients kept reading and writing through ${countOf(stakes.leaderChanges, 'change')} of leader. No response was wrong, so the store passed.`,

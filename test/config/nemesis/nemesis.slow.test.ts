@@ -325,6 +325,7 @@ describe('the nemeses that come with the package', () => {
     'stall-primary',
     'maintenance',
     'snapshot-transfer',
+    'first-run',
     'partition-then-restart',
     'partition-with-rests',
     'pause-clients',
