@@ -117,6 +117,16 @@ test('a link to any panel opens its tab, and Back returns to the tab before', as
   await page.locator('#setup').waitFor();
 });
 
+test('a link wins over a view whose address is still to be written', async () => {
+  await using opened = await openReport(splitBrain);
+  await opened.page.evaluate(() => {
+    requestAnimationFrame(() => (location.hash = '#at=nodes'));
+    document.getElementById('tab-timeline').click();
+  });
+  await opened.page.locator('#nodes').waitFor({ timeout: 10_000 });
+  expect(opened.page.url()).toContain('#at=nodes');
+});
+
 test('long names of nodes have a row each, and room beside the operations', async () => {
   const host = 'ip-10-0-12-34.eu-central-1.compute.internal';
   const nodes = [`${host}-1`, `${host}-2`];

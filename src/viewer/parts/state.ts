@@ -148,14 +148,18 @@ function addressWriter(hash: () => string): () => void {
   });
   // What the reader does after Back is new, even if it is the same as before.
   window.addEventListener('popstate', () => ([act, isNewAct] = ['', false]));
+  // The browser changes the address before it says so, and a write in between would undo that link.
+  let known = location.hash;
+  window.addEventListener('hashchange', () => (known = location.hash));
   const write = (): void => {
     isWanted = false;
     delete document.documentElement.dataset['addressIsLate'];
     const next = hash();
-    if (next === (location.hash || '#')) return;
+    if (location.hash !== known || next === (location.hash || '#')) return;
     pause = framesBetweenWrites;
     if (isNewAct) history.pushState(written, '', next);
     else history.replaceState(written, '', next);
+    known = location.hash;
     isNewAct = false;
     requestAnimationFrame(wait);
   };
