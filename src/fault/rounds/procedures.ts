@@ -60,8 +60,8 @@ export function procedureRounds(all: readonly ProcedureStep[], timeLimitMs = 0):
     const own: RoundContext = {
       ...context,
       deal: (deck, options) => deal(`${kind} ${deck}`, options),
-      // The last node may be a spare.
-      nodes: procedure.isOnce ? nodes.slice(0, -1) : nodes,
+      // The last node may be a spare, but the faults need two nodes to aim at.
+      nodes: procedure.isOnce && nodes.length > 2 ? nodes.slice(0, -1) : nodes,
     };
     const step = own.deal('variant', variants);
     const companions = all.filter(other => other.kind !== step.kind && isCompanion(other.procedure));

@@ -347,6 +347,16 @@ describe('the nemeses that come with the package', () => {
   ];
   const quick = names.filter(name => name !== 'none' && !slow.includes(name) && !slowest.includes(name));
 
+  // The page of many runs schedules all of them for the size of each cluster.
+  test.each(names)('%s has a valid schedule for every size of cluster, or says why not', name => {
+    for (let seed = 0; seed < 42; seed++) {
+      const some = Array.from({ length: 1 + (seed % 7) }, (_, at) => `n${at + 1}`);
+      const options = { random: Random.fromSeed(Math.floor(seed / 7)), timeLimitMs: 60_000, nodes: some };
+      const outcome = attempt(() => checkSchedule(scheduleOf(nemesisByName(name), options), some));
+      expect(['valid', 'FAULT_IMPOSSIBLE'], `${some.length} nodes`).toContain(outcome);
+    }
+  });
+
   test.each([
     ...quick.map(name => [name, 'five', 5, 15_000] as const),
     ...slow.map(name => [name, 'three', 3, 30_000] as const),
@@ -467,3 +477,12 @@ describe('the offset of a clock', () => {
     expect(parse(textOf(step))).toMatch(/^INVALID_NEMESIS/);
   });
 });
+
+function attempt(check) {
+  try {
+    check();
+    return 'valid';
+  } catch (error) {
+    return error.code ?? error.message;
+  }
+}
