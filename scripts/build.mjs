@@ -137,7 +137,7 @@ function copyTypes() {
     });
     mkdirSync(dirname(targetOf(file)), { recursive: true });
     // The inferred types of schemas are nested so deeply that most of their bytes are indentation.
-    writeFileSync(targetOf(file), withShortImports(text).replaceAll(/^(?: {4})+/gm, '\t'));
+    writeFileSync(targetOf(file), withShortImports(text).replaceAll(/^(?: {4}){2,}/gm, '\t'));
   }
 }
 
@@ -158,7 +158,11 @@ function writeLicences(bundled) {
   for (const folder of folders) {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     const file = readdirSync(folder).find(entry => /^licen[cs]e/i.test(entry));
-    const text = file ? readFileSync(join(folder, file), 'utf8').trim() : '';
+    const text = file
+      ? readFileSync(join(folder, file), 'utf8')
+          .replaceAll(/^[ \t]+|\r/gm, '')
+          .trim()
+      : '';
     namesByText.set(text, [...(namesByText.get(text) ?? []), `${name} ${version} (${license})`]);
   }
   const texts = Array.from(namesByText, ([text, names]) => `${names.join('\n')}\n\n${text}`.trim());

@@ -17,7 +17,7 @@ export async function writeScript(file, options) {
   const { outputFiles, metafile } = await build({ ...options, format: 'cjs', define, write: false });
   // In a plain script, only local variables are renamed, so stack traces keep the names of functions, and of classes that
   // do not refer to themselves.
-  const minified = await transform(outputFiles[0].text, { minify: true, lineLimit: 160, target: options.target });
+  const minified = await transform(outputFiles[0].text, { minify: true, lineLimit: 320, target: options.target });
   const code = minified.code
     // Code that comes from V8's cache cannot use `import()`.
     .replaceAll(/\bimport\(/g, 'loadModule(')
