@@ -16,11 +16,11 @@ test('a seed makes the same plan in every process, which runs again with the sam
     expect(exit, stdout + stderr).toBe(0);
     expect(await workplace.survivors()).toEqual([]);
     const faults = readHistory(workplace.latest('history.jsonl')).faults.map(({ fault }) => fault.kind);
-    return { plan: readFileSync(workplace.latest('plan.json'), 'utf8'), faults };
+    return { plan: JSON.parse(readFileSync(workplace.latest('plan.json'), 'utf8')), faults };
   };
   const first = await run('--seed', '5', '--time-limit', '3s', '--nemesis', nemesis);
   const planOf = (seed: string) => makePlan({ seed, timeLimit: '3s', nemesis: [nemesis] });
-  expect(JSON.parse(first.plan)).toEqual(planOf('5'));
+  expect(first.plan).toEqual(planOf('5'));
   expect(planOf('other').schedule).not.toEqual(planOf('5').schedule);
   expect(first.faults).toEqual(['kill']);
   expect(await run('--plan', workplace.latest('plan.json'))).toEqual(first);
