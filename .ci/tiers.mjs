@@ -55,7 +55,7 @@ export const shards = {
   examples: withDocker('docker/systems', 'docker/groups/', 'docker/package-example', 'docker/test-templates/'),
   init: withDocker('docker/init/', 'docker/compose/', 'docker/tutorial'),
   wrapper: withDocker('docker/clock/', 'docker/crash-', 'docker/holds', 'docker/points', 'wrapper/'),
-  docker: { files: take(beginningWith('docker/')), scripts: ['compiled_stores', 'doctor'] },
+  docker: withDocker('docker/'),
   e2e: { files: take(testFiles) },
   installations: { scripts: ['compiled_stores', 'smoke', 'workflows', 'swarm'] },
   hosts: { scripts: ['compiled_stores', 'hosts'] },

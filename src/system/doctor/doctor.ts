@@ -44,11 +44,14 @@ export const doctorSystem: DockerDescription = {
   },
 };
 
-/** The packets are large enough to exceed a bandwidth limit even if a busy machine sends few. */
+/**
+ * The packets are large enough to exceed a bandwidth limit even if a busy machine sends few. The listener reads the clock,
+ * because only a process with a socket proves a clock fault.
+ */
 const script = `
 echo something >/data/file
-perl -MIO::Socket::INET -e '$server = IO::Socket::INET->new(Listen => 64, LocalPort => ${port}, ReuseAddr => 1);
-  $open[$count++ % 8] = $_ while $_ = $server->accept' &
+perl -MIO::Socket::INET -e '$server = IO::Socket::INET->new(Listen => 64, LocalPort => ${port}, ReuseAddr => 1, Timeout => 0.3);
+  while ($now = time) { $open[$count++ % 8] = $_ if $_ = $server->accept }' &
 while :; do for peer in "$@"; do printf %200s x 2>/dev/null >/dev/udp/$peer/${port}; done 2>/dev/null; sleep 0.02; done &
-while :; do now=$EPOCHSECONDS memory=$(head -c 20000000 /dev/zero | tr '\\0' x); sleep 0.3; done
+while :; do memory=$(head -c 20000000 /dev/zero | tr '\\0' x); sleep 0.3; done
 `;
