@@ -65,6 +65,18 @@ test.each([
   expect(await runStore(store, { ...brief, workload })).toMatchObject(stopped);
 });
 
+test.each([
+  ['all nodes', () => true, ['writes-unavailable']],
+  ['one node', node => node === 'n2', ['no-answer']],
+])(
+  'a node is blamed only for keys that another one accepts: new keys are silent on %s',
+  async (_, isHit, violations) => {
+    let first;
+    const store = failing((key, { phase, node }) => phase === 'liveness' && key > (first ??= key) && isHit(node), null);
+    expect(await runStore(store, brief)).toMatchObject({ exit: 1, violations });
+  },
+);
+
 test('a single key is found if its last write failed', async () => {
   const used = new Set();
   const store = failing(key => [...used.add(key)][20] === key);
