@@ -48,7 +48,11 @@ async function check(bugs, schedules, isAudit) {
   const call = journalResult(journal);
   const json = callSchema.parse(JSON.parse(JSON.stringify(published(call))));
   const index = makeIndex({ journals: await lastInvocation(place.out), path: 'index.html' });
-  const gist = ({ status, name, signatures }) => [status, name, ...signatures.toSorted()].join(' ');
+  // After an accepted loss, wrong reads count as its consequences too. The control gives their own bug its row.
+  const isConsequence = (name, signature) =>
+    name === 'loss' && defects.outdated.symptoms.some(each => signature === `${each}:lin-kv`);
+  const gist = ({ status, name, signatures }) =>
+    [status, name, ...signatures.filter(each => !isConsequence(name, each)).toSorted()].join(' ');
   const rows = bugs.map(({ name, isAccepted }) => {
     const signatures = defects[name].symptoms.map(each => `${each}:lin-kv`);
     return gist(isAccepted ? { status: 'known', name, signatures } : { status: 'new', signatures });
@@ -76,6 +80,11 @@ async function check(bugs, schedules, isAudit) {
 test('a new bug in a partition is one row, and the accepted loss after a kill stays known', async () => {
   const loss = { name: 'loss', trigger: 'kill', isAccepted: true };
   await check([loss, { name: 'outdated', trigger: 'partition' }], [['partition', 'pause', 'kill']], false);
+});
+
+test('a new bug that only the control of an episode shows is listed', async () => {
+  const loss = { name: 'loss', trigger: 'pause', isAccepted: true };
+  await check([loss, { name: 'outdated', trigger: 'kill' }], [['pause', 'kill']], true);
 });
 
 test('the example of a known bug is an episode, and not the replay of its plan', async () => {
