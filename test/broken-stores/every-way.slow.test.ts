@@ -25,7 +25,8 @@ const elements = insert => changes => {
 };
 const eventual = { consistency: 'eventual' };
 const keysAt = level => ({
-  run: { consistency: level, workload: conflictsWithDeletes },
+  // In a shorter run, every delete may have a rival.
+  run: { consistency: level, workload: conflictsWithDeletes, timeLimit: '3s' },
   checkers: [level, 'convergence'],
   flags: { consistency: level },
   stateOf: register,
