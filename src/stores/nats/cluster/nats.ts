@@ -2,7 +2,7 @@
  * NATS with JetStream: streams that are replicated by Raft, each with a leader of its own. docs/stores/messaging.md#nats says what is expected to pass
  * and to fail.
  *
- * 2.10.27 sometimes fails to form a cluster ("no suitable peers for placement").
+ * 2.10.23 and 2.10.27 sometimes fail to form a cluster ("no suitable peers for placement").
  */
 import { z } from 'zod';
 import { packageFile } from '../../../base/package-files.ts';
