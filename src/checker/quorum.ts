@@ -32,7 +32,7 @@ export function checkQuorum({ basis, turns, skipped, unread, unrecovered }: Quor
   if (turns.length === 0)
     return { status: 'untested', summary: `quorums were not tested: ${skipped ?? 'no turn ran'}` };
   const failed = turns.filter(({ result }) => result !== 'ok');
-  const useless = uselessNodes(turns);
+  const useless = uselessNodes(turns).filter(node => basis !== 'none' || !holdsKeys(turns, node));
   const evidence =
     failed.find(({ result }) => result === 'lost') ??
     failed.find(({ needed }) => basis === 'required' || needed.some(node => useless.includes(node)));
@@ -62,6 +62,11 @@ function uselessNodes(turns: readonly QuorumTurn[]): readonly NodeName[] {
   return [...new Set(writing.flatMap(({ paused }) => paused))].filter(
     node => isNeededIn(turns, node) && !isNeededIn(writing, node),
   );
+}
+
+/** Such a node counts. If most keys need every node, it is by chance that only its turn found one that accepts a write. */
+function holdsKeys(turns: readonly QuorumTurn[], node: NodeName): boolean {
+  return turns.some(({ paused, result }) => result === 'unreadable' && paused.length === 1 && paused[0] === node);
 }
 
 /** The store accepted a new write in that turn, so it had lost only some keys. */

@@ -56,6 +56,13 @@ test('a required proof fails exactly if a store tolerates less than it declares,
   await fc.assert(property, { numRuns: fuzzRuns(200, 25), seed: 1 });
 });
 
+test('auto singles out no node if most keys need every one', async () => {
+  const store = ring({ nodes: 7, copies: 6, spare: 0, symptom: null });
+  expect((await runStore(store, { ...options, rate: 100, nodes: 7, tolerates: 1, quorum: 'auto' })).verdict).toBe(
+    'pass',
+  );
+});
+
 test.each([unavailable, null])('auto goes on with one node if a pause takes only some keys: %j', async symptom => {
   const store = ring({ nodes: 5, copies: 3, spare: 1, symptom });
   const { facts, liveness } = await runStore(store, { ...options, nodes: 5, quorum: 'auto' });
