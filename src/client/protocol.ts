@@ -94,6 +94,8 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   startsProgram?(this: void, use: Pick<ConnectContext<unknown>, 'workload' | 'pausesNoClients'>): boolean;
   /** Whether the node considers itself the leader. Returns null or rejects if unknown. Polled every second. */
   role?(this: void, context: NodeContext<z.output<S>>): Promise<Role | null>;
+  /** See `OpenSystem`. */
+  readonly crashesOnRoleWhenRemoved?: boolean;
   /** Whether the node is a leader without in-sync followers. Polled while a fault waits for this state. */
   leadsAlone?(this: void, context: NodeContext<z.output<S>>): Promise<boolean>;
   /** The parts into which the store divides its data, if they can be moved from node to node. */

@@ -37,8 +37,10 @@ export function describedSystem(
     return { ...ownTestsDescription(described.pods.pods, { name, support }), networkWishes };
   }
   const transport = transportOf(described, protocols);
+  const ofGroups = protocols.filter(each => described.groups?.some(({ protocol }) => protocol === each.name));
   return {
     ...transport,
+    ...(ofGroups.some(each => each.crashesOnRoleWhenRemoved) && { crashesOnRoleWhenRemoved: true }),
     name,
     ports: [...new Set([...podsOf(described).flatMap(({ ports }) => ports), ...transport.ports])],
     pod: context => podFor(described, context),

@@ -38,8 +38,6 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly tuning?: Tuning;
   /** See `System`. */
   readonly tunesForSnapshots?: boolean;
-  /** See `OpenSystem`. */
-  readonly crashesOnRoleWhenRemoved?: boolean;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;
   /** All nodes by role, given those that clients connect to. @default one group, which gets clients and faults */

@@ -165,3 +165,12 @@ test.each([
   const error = { code: 'FAULT_IMPOSSIBLE', hint: expect.stringContaining(hint) };
   expect(() => planOf(system, nemesis)).toThrow(expect.objectContaining(error));
 });
+
+test("a removed member of a user's etcd is not asked for its role, whether or not it has clients", () => {
+  const isSpared = plan => descriptionOf(plan.system).crashesOnRoleWhenRemoved ?? false;
+  const file = join(directory, 'etcd.yaml');
+  writeFileSync(file, 'system: {image: etcd, client: etcd}');
+  const withClients = makePlan(loadRunFile(file, { environment: {} }).request);
+  const plans = [withClients, planOf(groups('', 'protocol: etcd')), planOf(groups())];
+  expect(plans.map(isSpared)).toEqual([true, true, false]);
+});

@@ -79,6 +79,8 @@ export const etcdProtocol = {
   connect,
   startsProgram,
   role,
+  // https://github.com/etcd-io/etcd/issues/21966 would end most changes of members, and hide every other bug in them.
+  crashesOnRoleWhenRemoved: true,
   replica,
   tasks: etcdTasks(ask),
 } satisfies Protocol<typeof settings>;

@@ -100,8 +100,6 @@ export const etcd = {
   // Not part of the protocol: some compatible stores have watches, but no general transactions.
   clientFeatures: [...etcdProtocol.clientFeatures, 'atomic-changes', 'batch'],
   tunesForSnapshots: true,
-  // https://github.com/etcd-io/etcd/issues/21966 would end most changes of members, and hide every other bug in them.
-  crashesOnRoleWhenRemoved: true,
   tuning: {
     'snapshot-count': ['10', '1000', 'vendor'],
     // Small batches make compactions slow, so they are not the first choice for racing with one.
