@@ -1,7 +1,6 @@
 /** One write to a new key says little about other keys, functions and nodes, so those that worked earlier are tried too. */
-import { present } from '../base/assert.ts';
 import type { NodeName } from '../base/names.ts';
-import { Attempts, isSatisfied, type ProbeOptions, repeat, type Task } from './run-probe.ts';
+import { Attempts, isSatisfied, offerWrite, type ProbeOptions, repeat, type Task } from './run-probe.ts';
 import type { Invocation } from '../history/event.ts';
 import type { ProbeAttempt, ProbeObservations } from '../history/liveness.ts';
 
@@ -10,6 +9,9 @@ export interface EarlierWrites {
   readonly nodes: ReadonlySet<NodeName>;
   readonly sample: readonly Invocation[];
 }
+
+/** How many new keys are tried to find one outside a dead shard. */
+const controlKeys = 4;
 
 /** Does nothing if the probe has failed already. */
 export async function probeEarlierWrites(
@@ -24,8 +26,9 @@ export async function probeEarlierWrites(
   const covered = observed.checks.filter(({ result }) => observed.visibility === 'none' || result === 'failed');
   const formerWriters = others.filter(node => earlier.nodes.has(node) && !covered.some(each => each.node === node));
   const rejected = await findRejected({ ...options, nodes: [writer, ...others] }, earlier.sample);
-  const { hung, silentKey } = await findHung(options, formerWriters, writer);
-  return { rejected: rejected.length > 0 ? rejected : silentKey, hung };
+  const hung = await findHung(options, formerWriters);
+  const hasDeadKeys = options.probe.writeKey && rejected.length > 0 && rejected.every(each => !each.isOverQuota);
+  return { rejected, hung: hasDeadKeys && hung.length > 0 ? await confirmHung(options, hung, writer) : hung };
 }
 
 /** Nothing is read back, because an old value with a timestamp from a fast clock may rightly win. */
@@ -48,17 +51,10 @@ async function findRejected(options: ProbeOptions, sample: readonly Invocation[]
   return [];
 }
 
-interface Timeouts {
-  readonly hung: readonly ProbeAttempt[];
-  /** The attempts at keys on which `writer` times out too. Their shard is silent, and not the node. */
-  readonly silentKey: readonly ProbeAttempt[];
-}
-
 /** Only a timeout is a hang: a client may report the rejection by a demoted primary as an unknown outcome. */
-async function findHung(options: ProbeOptions, nodes: readonly NodeName[], writer: NodeName): Promise<Timeouts> {
+async function findHung(options: ProbeOptions, nodes: readonly NodeName[]): Promise<readonly ProbeAttempt[]> {
   const { probe, fresh } = options;
   const timedOut = new Set<NodeName>();
-  const lastNumbers = new Map<NodeName, number>();
   const attempts = new Attempts({
     ...options,
     async send(node, invocation) {
@@ -67,30 +63,36 @@ async function findHung(options: ProbeOptions, nodes: readonly NodeName[], write
       return completion;
     },
   });
-  const timesOut = async (node: NodeName, number: number): Promise<boolean> => {
-    timedOut.delete(node);
-    lastNumbers.set(node, number);
-    const isAccepted = await attempts.make(node, async client => {
-      const accepted = await probe.write(client, number);
-      // Leaves a queue empty.
-      if (probe.isConsumed && typeof accepted === 'function') await accepted(client);
-      return accepted ? 'ok' : 'failed';
-    });
-    return !isAccepted && timedOut.has(node);
+  const task: Task = async client => {
+    const accepted = await probe.write(client, fresh());
+    // Leaves a queue empty.
+    if (probe.isConsumed && typeof accepted === 'function') await accepted(client);
+    return accepted ? 'ok' : 'failed';
   };
   let pending = nodes;
   await repeat({ ...options, unmet: 'a node responded to no write' }, options.writeDeadlineMs, async () => {
-    const left: NodeName[] = [];
+    timedOut.clear();
     // One at a time, so that the writes cannot block each other.
-    for (const node of pending) if (await timesOut(node, fresh())) left.push(node);
-    pending = left;
+    for (const node of pending) if (await attempts.make(node, task)) timedOut.delete(node);
+    pending = [...timedOut];
     return pending.length === 0;
   });
-  const hung: ProbeAttempt[] = [];
-  const silentKey: ProbeAttempt[] = [];
-  for (const attempt of attempts.latest().filter(({ node }) => pending.includes(node))) {
-    const isOfKey = probe.writeKey && (await timesOut(writer, present(lastNumbers.get(attempt.node))));
-    (isOfKey ? silentKey : hung).push(attempt);
+  return attempts.latest().filter(({ node }) => timedOut.has(node));
+}
+
+/** The timeouts may be those of a dead shard. A node has hung only if it times out on a key that `writer` has just accepted. */
+async function confirmHung(
+  options: ProbeOptions,
+  hung: readonly ProbeAttempt[],
+  writer: NodeName,
+): Promise<readonly ProbeAttempt[]> {
+  const suspects = hung.map(({ node }) => node);
+  for (let count = 0; count < controlKeys; count++) {
+    const key = options.fresh();
+    const oneKey = { ...options, fresh: () => key, writeDeadlineMs: 0 };
+    if ((await offerWrite({ ...oneKey, nodes: [writer] })).accepted === false) continue;
+    const again = await findHung(oneKey, suspects);
+    return hung.filter(({ node }) => again.some(each => each.node === node));
   }
-  return { hung, silentKey };
+  return [];
 }

@@ -49,8 +49,9 @@ async function check(bugs, schedules, isAudit) {
   const json = callSchema.parse(JSON.parse(JSON.stringify(published(call))));
   const index = makeIndex({ journals: await lastInvocation(place.out), path: 'index.html' });
   // After an accepted loss, wrong reads count as its consequences too. The control gives their own bug its row.
+  const hasNewReads = bugs.some(({ name, isAccepted }) => name === 'outdated' && !isAccepted);
   const isConsequence = (name, signature) =>
-    name === 'loss' && defects.outdated.symptoms.some(each => signature === `${each}:lin-kv`);
+    name === 'loss' && hasNewReads && defects.outdated.symptoms.some(each => signature === `${each}:lin-kv`);
   const gist = ({ status, name, signatures }) =>
     [status, name, ...signatures.filter(each => !isConsequence(name, each)).toSorted()].join(' ');
   const rows = bugs.map(({ name, isAccepted }) => {

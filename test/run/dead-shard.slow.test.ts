@@ -65,17 +65,35 @@ test.each([
   expect(await runStore(store, { ...brief, workload })).toMatchObject(stopped);
 });
 
-test.each([
-  ['all nodes', () => true, ['writes-unavailable']],
-  ['one node', node => node === 'n2', ['no-answer']],
-])(
-  'a node is blamed only for keys that another one accepts: new keys are silent on %s',
-  async (_, isHit, violations) => {
-    let first;
-    const store = failing((key, { phase, node }) => phase === 'liveness' && key > (first ??= key) && isHit(node), null);
-    expect(await runStore(store, brief)).toMatchObject({ exit: 1, violations });
-  },
-);
+const overQuota = { type: 'fail', errorCode: 'quota-exceeded' };
+const isOld = key => key < 4;
+
+/** Each gets the key, the node, and whether the probe has written another new key before. Null is silence. */
+const timeouts = {
+  'a silent range of keys blames no node': [
+    (key, _, isLater) => (isOld(key) || isLater ? null : undefined),
+    ['writes-unavailable'],
+  ],
+  'a hung node shows beside dead keys': [
+    (key, node) => (isOld(key) || node === 'n2' ? null : undefined),
+    ['no-answer', 'writes-unavailable'],
+  ],
+  'a quota hides no silence': [
+    (key, _, isLater) => (isOld(key) ? overQuota : isLater ? null : undefined),
+    ['no-answer', 'writes-unavailable'],
+  ],
+};
+
+test.each(Object.keys(timeouts))('%s', async name => {
+  const [respond, violations] = timeouts[name];
+  let first;
+  const store = except(({ phase, writes, node, invocation: { key } }) => {
+    if (phase !== 'liveness' || !writes) return undefined;
+    if (node !== 'n2') first ??= key;
+    return respond(key, node, key > first);
+  });
+  expect(await runStore(store, brief)).toMatchObject({ exit: 1, violations });
+});
 
 test('a single key is found if its last write failed', async () => {
   const used = new Set();
