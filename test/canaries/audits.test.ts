@@ -60,11 +60,11 @@ const configurations = {
 const nemeses = { none: 'none', kill: 'kill-all', partition: 'partition-random-halves' };
 
 /** A broken store and its twin get the same audit. */
-async function audit(configuration: object, { fault }: Subject) {
+async function audit(configuration, { fault }: Subject) {
   using place = new Workplace();
   writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify({ ...configuration, 'converge-within': '2s' }));
-  // The first episode has no faults.
-  const episodes = fault === 'none' ? '1' : '2';
+  // The first episode has no faults. The workloads that a client program lists do not share one.
+  const episodes = fault === 'none' ? String(configuration.system?.workloads?.length ?? 1) : '2';
   const budget = ['--episodes', episodes, '--for', '5m', '--jobs', '1', '--bail'];
   const nodes = fault === 'none' ? '1' : '2';
   const cluster = ['--nodes', nodes, '--rate', '100', '--fault', nemeses[fault]];
