@@ -65,7 +65,8 @@ export const inventories: Readonly<Record<string, Inventory>> = {
     const { streams } = await askNats(connection, 'STREAM.LIST');
     return (streams as Record<string, unknown>[]).map(({ config, state }) => [config, state]);
   },
-  amqp: ({ shell }) => shell('rabbitmqctl -q list_queues name messages arguments'),
+  // A quorum queue publishes its number of messages every 5 s.
+  amqp: ({ shell }) => shell('sleep 6; rabbitmqctl -q list_queues name messages arguments'),
   async kafka(server) {
     using connection = await kafka.openConnection(portOf(server, 9092));
     const topics = await connection.ask({ api: 3, version: 4, fields: [int32(-1), int8(0)] });
