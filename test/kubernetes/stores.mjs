@@ -184,7 +184,7 @@ export const stores = {
       // The kubelet drops the events of a pod after the first 25, so each fault gets its own pod.
       await store.ordeal(runOf(store, 32, { fault: 'pause', target: 'etcd-1', for: '28s' }));
       await store.ordeal(runOf(store, 32, { fault: 'kill', target: 'etcd-2', for: '28s' }));
-      assert.match(store.read('output.log'), /Kubernetes restarted etcd-2: .*liveness/);
+      assert.match(store.read('output.log'), /Kubernetes restarted etcd-1: .*liveness/);
       await expectCrash(store);
     },
     ({ spec }) => {
