@@ -53,13 +53,14 @@ const slow = [
     ...long,
   })),
   ...['redis-sentinel', 'consul'].map(system => ({ name: system, system, nemesis: both, ...long })),
-  {
+  // Separately, because a leader that steps down interrupts the writes which force a snapshot.
+  ...both.map(nemesis => ({
     name: 'nats',
     system: 'nats',
-    nemesis: both,
+    nemesis: [nemesis],
     settings: { ballast: 'on', compression: 's2', 'step-down': 'all' },
     'time-limit': '30s',
-  },
+  })),
   {
     name: 'postgres with emptied tables',
     system: 'postgres',
@@ -94,12 +95,15 @@ test.each<Case>(requested('ORDEAL_MAINTENANCE') === 'all' ? [...quick, ...slow] 
     writeFileSync(file, JSON.stringify(run));
     const { exit, stdout, stderr } = await workplace.ordeal('run', file);
     expect(exit, stdout.slice(-900) + stderr.slice(-600)).toBe(0);
-    const effective = readFileSync(workplace.latest('history.jsonl'), 'utf8')
+    const faults = readFileSync(workplace.latest('history.jsonl'), 'utf8')
       .trim()
       .split('\n')
       .map(line => JSON.parse(line) as HistoryEvent)
-      .flatMap(event => (event.type === 'fault' && event.fault.tookEffect ? [event.fault.kind] : []));
-    expect(new Set(effective)).toEqual(new Set(kinds ?? run.nemesis));
+      .flatMap(event => (event.type === 'fault' ? [event.fault] : []));
+    const effective = faults.filter(({ tookEffect }) => tookEffect).map(({ kind }) => kind);
+    expect(new Set(effective), faults.flatMap(({ evidence }) => evidence ?? []).join('\n')).toEqual(
+      new Set(kinds ?? run.nemesis),
+    );
     const { crossings } = (workplace.json('verdict.json') as { facts: RunFacts }).facts;
     // In other stores, the tasks can keep a threshold from being reached.
     if (quick.some(each => each.name === name)) expect(Object.values(crossings ?? {}).map(Math.sign)).toEqual([1]);
