@@ -33,8 +33,10 @@ async function respond(body) {
   return {};
 }
 
-createInterface({ input: process.stdin }).on('line', async line => {
+async function receive(line) {
   const { src, body } = JSON.parse(line);
   if ('in_reply_to' in body) waiting.get(body.in_reply_to)?.(body);
   else send(src, { type: `${body.type}_ok`, ...(await respond(body)), in_reply_to: body.msg_id });
-});
+}
+
+createInterface({ input: process.stdin }).on('line', line => void receive(line));
